@@ -30,7 +30,9 @@ internal static class GroupHealth
     public static void Export(RaftGroupsExtension groups, ActorSystem system) =>
         Systems.AddOrUpdate(groups, system);
 
-    /// <summary>The problems, the most severe first. A placed shard on other hosts has those that they report.</summary>
+    /// <summary>
+    /// The problems, the most severe first. A placed shard on other hosts has those that they report.
+    /// </summary>
     public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
         group.Own.Sight is { IsElsewhere: true } ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
 

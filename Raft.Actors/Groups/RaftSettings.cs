@@ -68,7 +68,8 @@ public sealed record RaftSettings : NodeSettings
         var replicas = read.Count("autopilot.replicas", 0, 9);
         if (replicas > 0 && replicas % 2 == 0)
             throw read.Bad(
-                "autopilot.replicas", "it must be odd: an even number tolerates no more failures than one replica less");
+                "autopilot.replicas",
+                "it must be odd: an even number tolerates no more failures than one replica less");
         return new RaftSettings
         {
             Node = node,

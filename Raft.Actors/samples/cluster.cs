@@ -1,10 +1,12 @@
 // Runs three nodes of the service on this machine: dotnet cluster.cs [FOLDER OF THE SERVICE]
-// The nodes are the profiles node-1 to node-3 in the service's Properties/launchSettings.json.
+// The nodes are the profiles node-1 to node-3 in the service's Properties/launchSettings.json. You can start any
+// others.
 #:property PublishAot=false
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 
@@ -40,8 +42,13 @@ using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Quit);
 string? leader = null;
 
 Directory.CreateDirectory("data");
-foreach (var node in nodes.Keys)
+var earlier = nodes.Keys.Where(node => Directory.Exists(
+    $"{folder}/{nodes[node]["environmentVariables"]!["raft__dataFolder"]}")).ToList();
+foreach (var node in nodes.Keys.Take(3).Union(earlier))
     Start(node);
+// Only a laptop may take missing folders for a new cluster. In production, a person gives this order.
+if (earlier.Count == 0 && Laptop() is var laptop && $"{laptop?["raft"]?["founders"] ?? "none"}" == "none")
+    _ = Found($"{laptop?["operatorToken"]}");
 Console.WriteLine($"The dashboard is at /raft/ of each node, and its token is in appsettings.Laptop.json. {Usage}");
 _ = ReportLeaders();
 _ = Task.Run(async () =>
@@ -73,6 +80,40 @@ void Quit(PosixSignalContext signal)
 }
 
 string UrlOf(string node) => $"{nodes[node]["applicationUrl"]}";
+
+JsonNode? Laptop() => File.Exists($"{folder}/appsettings.Laptop.json")
+    ? JsonNode.Parse(
+        File.ReadAllText($"{folder}/appsettings.Laptop.json"), null,
+        new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true })
+    : null;
+
+// What raft bootstrap does. The order is refused until all three nodes run.
+async Task Found(string token)
+{
+    using var patient = new HttpClient { DefaultRequestHeaders = { { "Authorization", $"Bearer {token}" } } };
+    var refusal = "";
+    for (var attempt = 0; attempt < 60; attempt++)
+    {
+        await Task.Delay(2000);
+        try
+        {
+            using var response = await patient.PostAsync($"{UrlOf(nodes.Keys.First())}/raft/v1/bootstrap", null);
+            if (response.IsSuccessStatusCode)
+            {
+                Console.WriteLine("The cluster is founded.");
+                return;
+            }
+
+            refusal = await response.Content.ReadAsStringAsync();
+        }
+        catch (Exception silent) when (silent is HttpRequestException or SocketException or TaskCanceledException)
+        {
+            refusal = silent.Message;
+        }
+    }
+
+    Console.WriteLine($"The cluster is not founded, so run raft bootstrap yourself: {refusal}");
+}
 
 void Start(string node)
 {

@@ -28,6 +28,7 @@ internal static class Program
         [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
         [MachineMemoryNode.Verb, var file, var release] => await MachineMemoryNode.Run(file, release),
         [NotesProgram.Verb, var file, var group] => await NotesProgram.Run(file, group),
+        [PlacedProcess.Verb, var file] => await PlacedProcess.Run(file),
         [PowerRun.Verb, .. var rest] => await PowerRun.Work(rest),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),
         [UserProgram.Verb, .. var rest] => UserProgram.Run(rest),

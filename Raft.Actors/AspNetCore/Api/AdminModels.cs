@@ -29,7 +29,9 @@ public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index 
     /// </summary>
     public string? Result { get; init; }
 
-    /// <summary>After a DELETE in a placed set: the folder on that host with the replica's data, or an empty text.</summary>
+    /// <summary>
+    /// After a DELETE in a placed set: the folder on that host with the replica's data, or an empty text.
+    /// </summary>
     public string? SetAside { get; init; }
 }
 

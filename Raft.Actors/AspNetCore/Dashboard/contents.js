@@ -1,9 +1,8 @@
 // What the group of an application holds: the state, timers, effects and failures of a RaftMachine, the ids, events and
 // snapshots of a journal, and the commands in its log.
 
-import { brief, byId, code, count, el, link, set, setText, within } from "./dom.js";
+import { brief, byId, code, count, el, link, set, setText, within, size } from "./dom.js";
 import { Effects } from "./effects.js";
-import { size } from "./health.js";
 import { PagedList, read } from "./list.js";
 
 const COMMAND_LENGTH = 400;

@@ -59,6 +59,12 @@ export const brief = (text, most) => text.length > most ? `${text.slice(0, most)
 /** A number with separators. */
 export const count = (number) => (number ?? 0).toLocaleString("en");
 
+/** A number of bytes in its largest unit. */
+export function size(bytes) {
+  const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${Number((bytes / 1024 ** unit).toFixed(1))} ${["B", "KiB", "MiB", "GiB", "TiB"][unit]}`;
+}
+
 /** A number in at most `room` characters. After a restore, terms and indexes are long, and only their ends differ. */
 export const lastDigits = (number, room) => String(number).length <= room ? String(number) : `’${String(number).slice(1 - room)}`;
 

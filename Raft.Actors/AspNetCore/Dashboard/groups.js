@@ -11,7 +11,7 @@ const KINDS = { machine: "RaftMachine", journal: "journal" };
 
 await askWithToken("v1/groups?count=1").catch(() => null);
 showTokenButton();
-showSets(byId("sets"));
+const shards = await showSets(byId("sets"));
 const list = new PagedList(byId("groups"));
 list.open({
   url: "v1/groups",
@@ -24,6 +24,8 @@ list.open({
     count(group.members),
     // Behind a load balancer, a process of an earlier version can answer.
     !group.problems ? group.problem ?? group.health
-      : group.problems.length > 0 ? el("ul", {}, ...group.problems.map(problemLine)) : el("span", { class: "healthy" }, "none"),
+      : group.problems.length === 0 ? el("span", { class: "healthy" }, "none")
+        : shards.has(group.name) ? el("span", { class: "unhealthy" }, `${count(group.problems.length)}, listed with its set`)
+          : el("ul", {}, ...group.problems.map(problemLine)),
   ],
 });

@@ -1,7 +1,7 @@
 // What each node says about its store: problems, size and quota, version and counts.
 
 import { offerBootstrap } from "./bootstrap.js";
-import { byId, count, el, replace, setText, set } from "./dom.js";
+import { byId, count, el, replace, setText, set, size } from "./dom.js";
 import { read } from "./keys.js";
 import { problemItem } from "./problems.js";
 
@@ -73,11 +73,6 @@ const hasSize = (status) => status.quotaBytes > 0 && (status.sizeBytes ?? status
 const share = (status) => (status.sizeBytes ?? 0) / status.quotaBytes;
 
 const used = (status) => `${size(status.sizeBytes ?? 0)} of ${size(status.quotaBytes)}`;
-
-export function size(bytes) {
-  const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${Number((bytes / 1024 ** unit).toFixed(1))} ${["B", "KiB", "MiB", "GiB", "TiB"][unit]}`;
-}
 
 function cellsOf({ name, link, status }) {
   const number = (value) => value === undefined ? "–" : count(value);

@@ -2,8 +2,7 @@
 
 import { offerBootstrap } from "./bootstrap.js";
 import { Graphs, milliseconds } from "./charts.js";
-import { byId, count, el, replace, set, setText } from "./dom.js";
-import { size } from "./health.js";
+import { byId, count, el, replace, set, setText, size } from "./dom.js";
 import { read, updateRows } from "./list.js";
 import { notice, problemItem } from "./problems.js";
 

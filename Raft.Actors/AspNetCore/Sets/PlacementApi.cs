@@ -8,7 +8,9 @@ using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 
-/// <summary>The routes in which a placed set differs from others. Its operator changes hosts, and not members.</summary>
+/// <summary>
+/// The routes in which a placed set differs from others. Its operator changes hosts, and not members.
+/// </summary>
 internal static class PlacementApi
 {
     /// <summary>What placement knows and does; null before this host's first round.</summary>
@@ -21,7 +23,8 @@ internal static class PlacementApi
                     where !host.IsGivenUp || held.Count > 0
                     select new PlacedHostBody(
                         host.Node.Value, host.Entry.Address, host.Entry.Zone, StateOf(set, host), held.Count,
-                        held.Sum(shard => shard.Lead?.MemoryBytes ?? 0), host.Report?.MemoryRoom, host.Report?.DiskRoom);
+                        held.Sum(shard => shard.Lead?.MemoryBytes ?? 0), host.Report?.MemoryRoom,
+                        host.Report?.DiskRoom);
         var moves = from shard in set.Shards
                     where shard.IsMoving
                     let before = shard.Members.IsJoint ? shard.Members.Outgoing : shard.Members.Voters
@@ -49,8 +52,9 @@ internal static class PlacementApi
         if (wanted is { Role: not null } or { Priority: not null } or { Replaces: not null })
         {
             await Problems.Conflict(
-                context, "Placement chooses the roles and the priorities, and rebuilds a lost disk by itself. To replace "
-                + "a host, start the new one, and remove the old one.");
+                context,
+                "Placement chooses the roles and the priorities, and rebuilds a lost disk by itself. To replace a "
+                + "host, start the new one, and remove the old one.");
             return;
         }
 
@@ -90,7 +94,8 @@ internal static class PlacementApi
         }
         catch (IOException failed)
         {
-            await Problems.Write(context, Problems.Unavailable("Not complete", $"{failed.Message}. Repeat it.", "unknown"));
+            await Problems.Write(
+                context, Problems.Unavailable("Not complete", $"{failed.Message}. Repeat it.", "unknown"));
         }
     }
 

@@ -54,7 +54,9 @@ internal sealed record PlacedHostBody(
     public const string Draining = "draining", Drained = "drained", GivenUp = "given-up";
 }
 
-/// <summary>A move of a shard. It has no source if the shard only gains a replica, and no target if it loses one.</summary>
+/// <summary>
+/// A move of a shard. It has no source if the shard only gains a replica, and no target if it loses one.
+/// </summary>
 internal sealed record MoveBody(string Shard, IReadOnlyList<string> From, IReadOnlyList<string> To);
 
 /// <summary>A host, with the numbers of the shards in which it has each role.</summary>

@@ -31,7 +31,9 @@ internal sealed record HostEntry(NodeId Node, string Address)
 
     public long RemovalVersion { get; init; }
 
-    /// <summary>The <see cref="Disk"/> that an operator has removed, or null. With another one it is a new host.</summary>
+    /// <summary>
+    /// The <see cref="Disk"/> that an operator has removed, or null. With another one it is a new host.
+    /// </summary>
     public long? RemovedDisk { get; init; }
 
     /// <summary>Whether it gets no replicas: it is drained while it runs, and given up while it is silent.</summary>
@@ -173,7 +175,9 @@ internal sealed record FetchBackup(string ClusterId, int Shard, long Id, long Of
     public bool MayBeStale { get; init; }
 }
 
-/// <summary>The answer to <see cref="FetchBackup"/>. With neither a record nor a problem, it is still being taken.</summary>
+/// <summary>
+/// The answer to <see cref="FetchBackup"/>. With neither a record nor a problem, it is still being taken.
+/// </summary>
 /// <param name="Record">What the backup covers, or null.</param>
 /// <param name="Data">The bytes from the offset on, or the first of them.</param>
 /// <param name="Problem">Why there is no backup, or an empty text.</param>

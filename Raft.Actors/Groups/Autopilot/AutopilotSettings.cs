@@ -113,7 +113,9 @@ internal sealed record AutopilotSettings
         return settings;
     }
 
-    /// <summary>What a tool without Akka.Cluster can read from a node's configuration; null without autopilot.</summary>
+    /// <summary>
+    /// What a tool without Akka.Cluster can read from a node's configuration; null without autopilot.
+    /// </summary>
     /// <param name="node">The node's settings.</param>
     /// <param name="config">The configuration of its actor system.</param>
     /// <param name="isShard">Whether its group is a shard.</param>

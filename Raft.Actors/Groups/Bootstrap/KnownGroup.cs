@@ -22,16 +22,21 @@ internal sealed record KnownGroup(string Name, string? Set, string ClusterId, IR
     /// <summary>Why this process cannot found it now and what to do, as sentences; or null.</summary>
     public string? Obstacle { get; init; }
 
-    /// <summary>A placed shard. Any host may have it, also one that Akka.Cluster has removed or does not know.</summary>
+    /// <summary>
+    /// A placed shard. Any host may have it, also one that Akka.Cluster has removed or does not know.
+    /// </summary>
     public static KnownGroup Of(SetView set, ShardView shard)
     {
         var name = set.NameOf(shard);
-        var nodes = set.Hosts.Where(host => host.IsLive).Select(host => new KnownNode(name, host.Node, host.Entry.Address));
+        var nodes = set.Hosts.Where(host => host.IsLive)
+            .Select(host => new KnownNode(name, host.Node, host.Entry.Address));
         return new(name, set.Settings.Set, set.Settings.ClusterId, [.. nodes])
         {
             IsPlaced = true,
             HasExisted = shard.Entry is not null,
-            Obstacle = HistoryRules.WhyNotNew(set, shard) is { } why ? $"The shard {name} may not be new: {why}." : null,
+            Obstacle = HistoryRules.WhyNotNew(set, shard) is { } why
+                ? $"The shard {name} may not be new: {why}."
+                : null,
         };
     }
 }

@@ -182,7 +182,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         new(node.ClusterId, node.Node, Random.Shared.NextInt64(1, long.MaxValue), ClusterConfiguration.Empty);
 
     /// <summary>What autopilot expects of the group, or null if it is off.</summary>
-    internal ExpectedVoters? VotersOf(bool isShard) => AutopilotSettings.VotersOf(settings, system.Settings.Config, isShard);
+    internal ExpectedVoters? VotersOf(bool isShard) =>
+        AutopilotSettings.VotersOf(settings, system.Settings.Config, isShard);
 
     /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
     internal long OutvotedAt(Ledger ledger) =>

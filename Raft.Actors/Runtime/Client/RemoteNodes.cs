@@ -52,7 +52,8 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
     {
         if (status.Referral is { } elsewhere)
         {
-            var voters = elsewhere.Voters.Remove(status.Node).Select(voter => AddressOf(elsewhere.Members[voter], from));
+            var voters = elsewhere.Voters.Remove(status.Node)
+                .Select(voter => AddressOf(elsewhere.Members[voter], from));
             _search.Refer([.. voters.OfType<Address>()]);
             return Fitness.Stalled;
         }

@@ -87,8 +87,9 @@ internal sealed class RecoverVerb : Verb
         var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
         if (plan.NamesSet())
             return await RecoverSet(line, plan, named);
-        if ((line.GetValue(_shards) is not null ? _shards : line.GetValue(_without) is not null ? _without : null) is { } option)
-            throw new UsageException($"{option.Name} is for a set, and {plan.Folder} has none with the name {plan.Group}");
+        if (Array.Find([_shards, _without], one => line.GetValue(one) is not null) is { } option)
+            throw new UsageException(
+                $"{option.Name} is for a set, and {plan.Folder} has none with the name {plan.Group}");
         if (line.GetValue(_skip) is { } index)
         {
             return named is null && !alone
@@ -132,7 +133,8 @@ internal sealed class RecoverVerb : Verb
         var hasMembers = named is not null || line.GetValue(_alone);
         var recovery = new SetRecovery(line, offline, ledger => Next(line, plan, named, ledger), hasMembers)
         {
-            Lost = await LostHosts.Of(offline, line.GetValue(_without), hasMembers || line.GetValue(_shards) is not null),
+            Lost = await LostHosts.Of(
+                offline, line.GetValue(_without), hasMembers || line.GetValue(_shards) is not null),
         };
         return await recovery.Run(
             line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),

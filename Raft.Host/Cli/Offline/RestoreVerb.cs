@@ -109,7 +109,9 @@ internal sealed class RestoreVerb : Verb
         WarnOfOtherMembers(line, report, set.Parts.SelectMany(one => one.Record.Snapshot.Configuration.Members.Keys));
         return Report(
             line, report, new() { ["group"] = set.Name, ["shards"] = parts.Count },
-            parts.Count == count ? $"all {count} shards of {set.Name}" : ShardPlace.Names(parts.Select(one => one.Shard)));
+            parts.Count == count
+                ? $"all {count} shards of {set.Name}"
+                : ShardPlace.Names(parts.Select(one => one.Shard)));
     }
 
     private async Task<int> Restore(ParseResult line, Backup backup, StepProgress progress)

@@ -7,8 +7,9 @@ using Raft.Host.Nodes;
 namespace Raft.Host.Cli;
 
 /// <summary>
-/// <c>raft recover --without</c>. Each host of a placed set has other shards, and most of them survive the loss of a few
-/// hosts. So the operator names the lost hosts, and each survivor recovers only what these have taken a majority from.
+/// <c>raft recover --without</c>. Each host of a placed set has other shards, and most of them survive the loss of a
+/// few hosts. So the operator names the lost hosts, and each survivor recovers only what these have taken a majority
+/// from.
 /// </summary>
 internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, HashSet<NodeId> lost)
 {
@@ -21,7 +22,9 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
     {
         var (set, self) = (offline.Plan.Group, offline.Plan.Raft.Node);
         if (await offline.Node.PlacementOf(set).Read() is not { } record)
-            return without is null ? null : throw new UsageException($"--without is for a placed set, and {set} is none");
+            return without is null
+                ? null
+                : throw new UsageException($"--without is for a placed set, and {set} is none");
         var others = record.Hosts.Select(host => host.Node).Where(host => host != self).ToList();
         if (without is null)
             return hasChosen ? null : throw new UsageException(
@@ -30,7 +33,8 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
         var lost = without.Split(',', StringSplitOptions.TrimEntries).Select(name => new NodeId(name)).ToHashSet();
         return lost.IsSubsetOf(others)
             ? new(offline, record, lost)
-            : throw new UsageException($"--without {without}: the other hosts of {set} are {string.Join(", ", others)}");
+            : throw new UsageException(
+                $"--without {without}: the other hosts of {set} are {string.Join(", ", others)}");
     }
 
     /// <summary>Whether these members can elect a leader without the lost hosts.</summary>
@@ -47,6 +51,7 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
             .Select(shard => new ShardPlace(offline.Plan.Group, shard.Shard, 0)).ToList();
         if (orphans.Count > 0)
             Verb.WriteError(line, $"no host is left of {ShardPlace.Names(orphans)}. Restore that on one host: raft "
-                + $"restore FILE --group {offline.Plan.Group} --shards {string.Join(',', orphans.Select(one => one.Index + 1))}");
+                + $"restore FILE --group {offline.Plan.Group} --shards "
+                + string.Join(',', orphans.Select(one => one.Index + 1)));
     }
 }

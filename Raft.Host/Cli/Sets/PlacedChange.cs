@@ -31,7 +31,9 @@ internal static class PlacedChange
                 stuck.Reset();
             else
                 stuck.Start();
-            var progress = now is null ? "no host responds" : $"{node} has {host?.Replicas ?? 0} replicas. {now.Summary}";
+            var progress = now is null
+                ? "no host responds"
+                : $"{node} has {host?.Replicas ?? 0} replicas. {now.Summary}";
             if (stuck.Elapsed > Patience)
                 return HttpAnswer.Unknown($"the drain is not complete, and raft status says more: {progress}");
             if (progress != shown)

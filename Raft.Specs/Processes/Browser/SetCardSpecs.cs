@@ -28,17 +28,26 @@ public sealed class SetCardSpecs
 
         await (await page.RunAndWaitForDownloadAsync(() => Click("Download a backup"))).SaveAsAsync(bank.File);
         await bank.Deposit(100);
+        await Expect(card.Locator("form:visible")).ToHaveCountAsync(0);
+        await Click("Restore a shard…");
         await card.GetByLabel("Number of a shard").FillAsync("2");
         await card.GetByLabel("Backup of the shard").SetInputFilesAsync(bank.File);
+        await Click("Dry run");
+        await Expect(card).ToContainTextAsync("Nothing was changed. bank-2 would be restored on n0.");
+        Assert.Equal((long[])[105, 105, 105], await bank.Balances());
         await Click("Restore this shard");
         await Expect(card).ToContainTextAsync("bank-2 is restored");
         Assert.Matches(@"^Restore bank-2 .*\s+History: [0-9a-f]{16}\nTaken: 20.*\nDiscarded entries: [1-9]", asked);
         Assert.Equal((long[])[105, 5, 105], await bank.Balances());
 
+        await Click("Add a host…");
         await card.GetByLabel("Host to add").FillAsync("n1");
         await card.GetByLabel("Its address").FillAsync(bank.AddressOf(1));
         await Click("Add");
         await Expect(card).ToContainTextAsync("n1 is added to 3 of 3 shards");
+        await Expect(card.GetByRole(AriaRole.Img, new() { Name = "leads" })).ToHaveCountAsync(3);
+        await Expect(card.GetByRole(AriaRole.Img, new() { Name = "votes" })).ToHaveCountAsync(3);
+        await Click("Remove a host…");
         await card.GetByLabel("Host to remove").FillAsync("n1");
         await Click("Remove");
         await Expect(card).ToContainTextAsync("n1 is removed from 3 of 3 shards");

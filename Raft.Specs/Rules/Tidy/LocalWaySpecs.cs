@@ -22,6 +22,7 @@ public sealed class LocalWaySpecs
         // Effects and autopilot are the work of one node, as is its hand-over.
         ("Raft.Actors/Groups/NodeLauncher.cs", OnlyOf), ("Raft.Actors/Groups/NodeLauncher.cs", Local),
         ("Raft.Actors/Groups/RaftGroup.cs", Local),
+        ("Raft.Actors/Groups/Shards/Placement/Process/RoundActions.cs", Local),
         // An operator has asked for this very member.
         ("Raft.Actors/AspNetCore/Groups/MemberClients.cs", Through),
         // The program checks rights against its own node, and its clients go to another one by themselves.

@@ -68,6 +68,8 @@ public sealed class PuritySpecs
     [InlineData("Groups/Backups/BackupSchedule.cs")]
     [InlineData("Groups/Shards/ShardDoubt.cs")]
     [InlineData("Groups/Shards/LeaderTurns.cs")]
+    [InlineData("Groups/Shards/Placement/PlacementHost.cs")]
+    [InlineData("Groups/Shards/Placement/Plan/")]
     [InlineData("Groups/Shards/Restore/ReplicaSteps.cs")]
     [InlineData("Groups/Shards/Restore/ShardRestoreDriver.cs")]
     [InlineData("Groups/Shards/Restore/ShardRestorePlan.cs")]

@@ -64,6 +64,12 @@ internal static class Measurements
             var groups = verb.Number("--groups", "N", "How many groups", 1, 10_000, usual: 500);
             return line => Show(new ManyGroups(groups(line)));
         }),
+        With("placement", "Grow a placed set from three hosts to six, under load.", verb =>
+        {
+            var size = verb.Number("--size", "MIB", "The size of the state", 1, 16_384, usual: 200);
+            var faults = verb.Flag("--faults", "Then cut off a zone, drain and lose hosts, and restore a backup");
+            return line => Judge(new PlacedSetLife(size(line), faults(line)).Run);
+        }),
         With("journal", "Run persistent actors, beside Akka.Persistence.Sql on PostgreSQL.", verb =>
         {
             var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);

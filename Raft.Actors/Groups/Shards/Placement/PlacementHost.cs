@@ -44,7 +44,9 @@ internal sealed class PlacementHost(
     /// <summary>The <see cref="PlacementRound.Unsaved"/> of a round is durable.</summary>
     public void Saved(PlacementStored record) => _saved = record;
 
-    /// <summary>Whether a host's latest removal, or its end, is durable. Nothing is stored until the set is placed.</summary>
+    /// <summary>
+    /// Whether a host's latest removal, or its end, is durable. Nothing is stored until the set is placed.
+    /// </summary>
     public bool IsStored(NodeId host) => !_record.IsPlaced
         || _saved?.Hosts.FirstOrDefault(one => one.Node == host)?.RemovalVersion
             == _record.Hosts.FirstOrDefault(one => one.Node == host)?.RemovalVersion;
@@ -89,18 +91,19 @@ internal sealed class PlacementHost(
             Receivers = ReceiversOf(set, own),
             Unsaved = _record.IsPlaced && !ReferenceEquals(_saved, _record.Current) ? _record.Current : null,
             Sights = sights,
-            Symptoms =
-                [.. set.Shards.Select(one => problems.Of(one, sights[one.Index].IsElsewhere, down.Contains(one.Index)))],
+            Symptoms = [.. set.Shards.Select(SymptomsOf)],
             Summary = problems.Summary(),
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
-            Steps =
-                [.. founded, .. plan.Steps.Where(one => !one.IsQueued && set.Shards[one.Shard].Leader == settings.Node)],
+            Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
         };
 
         static int Index(ShardView shard) => shard.Index;
+        bool IsOwnToGive(PlacementStep step) => !step.IsQueued && set.Shards[step.Shard].Leader == settings.Node;
+        Symptom[] SymptomsOf(ShardView one) =>
+            problems.Of(one, sights[one.Index].IsElsewhere, down.Contains(one.Index));
     }
 
     private static IEnumerable<ShardView> Own(SetView set, HostFacts own, params NodeStage[] stages) =>
@@ -151,7 +154,8 @@ internal sealed class PlacementHost(
     {
         var members = Enumerable.Range(0, settings.Shards).SelectMany(shard =>
             (_record[shard]?.Members ?? own.Replicas[shard].Members).Members.Values);
-        var hosts = _record.Hosts.Concat(members.DistinctBy(one => one.Node).Select(one => new HostEntry(one.Node, one.Place)))
+        var hosts = _record.Hosts
+            .Concat(members.DistinctBy(one => one.Node).Select(one => new HostEntry(one.Node, one.Place)))
             .DistinctBy(host => host.Node).OrderBy(host => host.Node).ToList();
         return new(settings, _watch.Look(hosts, report, now), shard => _record[shard], own.Cluster);
     }
@@ -166,11 +170,15 @@ internal sealed class PlacementHost(
         }
     }
 
-    /// <summary>Founds the shards whose nodes have an operator's order, after it has stored what that gives up.</summary>
+    /// <summary>
+    /// Founds the shards whose nodes have an operator's order, after it has stored what that gives up.
+    /// </summary>
     private List<PlacementStep> Found(SetView set, HostFacts own)
     {
-        var ordered = set.Shards.Where(shard => own.Replicas[shard.Index] is { IsBlank: true, Facts: { } facts }
-            && facts.Status.Serving.Has(Hindrances.BeingFounded) && HistoryRules.WhyNotNew(set, shard) is null).ToList();
+        var ordered = set.Shards
+            .Where(shard => own.Replicas[shard.Index] is { IsBlank: true, Facts: { } facts }
+                && facts.Status.Serving.Has(Hindrances.BeingFounded) && HistoryRules.WhyNotNew(set, shard) is null)
+            .ToList();
         foreach (var entry in ordered.Select(shard => shard.Entry).Where(entry => entry is { History: not 0 }))
             _record.Merge(HistoryRules.GivenUp(entry!));
         ordered.RemoveAll(shard => shard.Entry is not null && SavedEntryOf(shard.Index) is not { History: 0 });
@@ -194,7 +202,8 @@ internal sealed class PlacementHost(
             return $"raft.autopilot.replicas is {other.Entry.Replicas} on {other.Node}, and {own.Replicas} on "
                 + $"{own.Node}. Give all hosts the same";
         // Their leaders would add every host to every shard again.
-        var unheard = counted.Where(host => host.Entry.Version == 0).Select(host => host.Node.Value).Concat(set.Unnamed);
+        var unheard = counted.Where(host => host.Entry.Version == 0).Select(host => host.Node.Value)
+            .Concat(set.Unnamed);
         return !_record.IsPlaced && unheard.FirstOrDefault() is { } old
             ? $"{old} does not report. Restart it with raft.autopilot.replicas"
             : null;

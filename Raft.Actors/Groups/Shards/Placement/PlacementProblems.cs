@@ -69,7 +69,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (SilentHolders().FirstOrDefault() is { } silent)
             return silent.IsZoneSilent
                 ? $"the zone {silent.Entry.Zone}, of which no host responds"
-                : FormattableString.Invariant($"{silent.Node}, whose replicas are rebuilt elsewhere if it stays silent ")
+                : $"{silent.Node}, whose replicas are rebuilt elsewhere if it stays silent "
                     + FormattableString.Invariant($"for {set.Settings.DeadServer.TotalSeconds:0} s");
         if (set.Shards.Where(shard => SetView.Unwell(shard).Any()).ToList() is [var first, ..] troubled)
             return $"{SetView.Unwell(first).First()}, which does not work in {NamesOf(troubled)} yet";
@@ -108,7 +108,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         {
             if (HistoryRules.WhyNotYet(set, shard, host) is { } why)
                 yield return new(
-                    ProblemCode.PlacementBlocked, host, $"{host} has restored or recovered the shard, and waits: {why}.");
+                    ProblemCode.PlacementBlocked, host,
+                    $"{host} has restored or recovered the shard, and waits: {why}.");
         }
 
         foreach (var (host, replica) in shard.Replicas.OrderBy(held => held.Key))
@@ -120,7 +121,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                     $"The replica on {host} has stopped, because a restore or a recovery has replaced its history, or "
                     + "was not needed.")
                 {
-                    Advice = $"It may have writes that the shard lacks, and keeps them. To use the host again, {setAside}",
+                    Advice = "It may have writes that the shard lacks, and keeps them. To use the host again, "
+                        + setAside,
                 };
             else if (!shard.IsCurrent(replica) && !replica.Has(ReplicaTraits.AwaitsVoters | ReplicaTraits.Starting))
                 yield return new(ProblemCode.OtherHistory, host, $"{host} has a replica {NodeStatus.OfOtherHistory}")

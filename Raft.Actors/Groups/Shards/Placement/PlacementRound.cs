@@ -30,7 +30,9 @@ internal sealed record PlacementRound(SetView View, PlacementPlan Plan, HostRepo
     /// <summary>The shards whose waiting nodes may take a role.</summary>
     public required IReadOnlyList<int> Admitted { get; init; }
 
-    /// <summary>The shards whose nodes must stop and keep their data, because a later history has replaced it.</summary>
+    /// <summary>
+    /// The shards whose nodes must stop and keep their data, because a later history has replaced it.
+    /// </summary>
     public required IReadOnlyList<int> Outdated { get; init; }
 
     /// <summary>The shards whose replicas have moved away: see <see cref="Offline.ReplicaSteps.Release"/>.</summary>

@@ -41,7 +41,9 @@ internal sealed class ShardKeeper
             .ConfigureAwait(false);
     }
 
-    /// <summary>Erases a replica that has moved away: see <see cref="ReplicaSteps.Release"/>. It logs a failure.</summary>
+    /// <summary>
+    /// Erases a replica that has moved away: see <see cref="ReplicaSteps.Release"/>. It logs a failure.
+    /// </summary>
     public async Task Release(RaftGroup shard)
     {
         var replica = new ShardReplica(shard, StoredNodes.Of(_system.Settings.Config, shard.Settings)!, hasMoved: true);

@@ -45,7 +45,8 @@ internal sealed class ShardRestoreDriver(
             throw new InvalidDataException(
                 $"the backup has the cluster id {backup.Bootstrap.ClusterId}, and the shard has {disk.ClusterId}");
         var set = effects.Placed;
-        var reports = await (set is null ? AskAllHosts() : Ask(LiveHostsOf(set), ShardStep.Check)).ConfigureAwait(false);
+        var reports = await (set is null ? AskAllHosts() : Ask(LiveHostsOf(set), ShardStep.Check))
+            .ConfigureAwait(false);
         if (WhyNotAgain(reports.Values) is { } repeated)
             throw new InvalidDataException(repeated);
         var plan = set is null

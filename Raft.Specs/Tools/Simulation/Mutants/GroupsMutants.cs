@@ -15,7 +15,7 @@ internal static class GroupsMutants
         new("deletes a replica on the word of a stale node", nameof(RemovalProof), ">= confirmed", ">= 0"),
         new("old data opens with more shards", nameof(ShardPlace), "hasOnlySome ? int.MaxValue : most", "int.MaxValue"),
     }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ManyGroupsSpecs) }).Concat(OfSets)
-        .Concat(OfShardRestore);
+        .Concat(OfShardRestore).Concat(PlacementMutants.All);
 
     private static IEnumerable<Mutant> OfShardRestore => new Mutant[]
     {

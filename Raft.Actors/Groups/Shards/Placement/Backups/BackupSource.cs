@@ -75,10 +75,13 @@ internal sealed class BackupSource(PlacedSet set) : UntypedActor, IWithTimers
             Sender, Self, failure: cause => Refusal(cause.GetBaseException().Message));
     }
 
-    /// <summary>Waits for the backup only briefly, so that the receiver can tell a slow host from a silent one.</summary>
+    /// <summary>
+    /// Waits for the backup only briefly, so that the receiver can tell a slow host from a silent one.
+    /// </summary>
     private static async Task<BackupPart> PartOf(Task<Backup> taken, FetchBackup request, int most, IActorRef self)
     {
-        await ((Task)taken.WaitAsync(ShardBackups.AnswerLimit / 2)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)taken.WaitAsync(ShardBackups.AnswerLimit / 2))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!taken.IsCompleted)
             return new(null, default);
         if (!taken.IsCompletedSuccessfully)

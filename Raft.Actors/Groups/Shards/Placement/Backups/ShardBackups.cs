@@ -42,14 +42,17 @@ internal static class ShardBackups
         }
 
         throw new TimeoutException(
-            $"no host gives a backup of {shard.Name}: " + string.Join("; ", problems.DefaultIfEmpty("none of them runs")));
+            $"no host gives a backup of {shard.Name}: "
+                + string.Join("; ", problems.DefaultIfEmpty("none of them runs")));
     }
 
-    private static async Task<Backup> From(RaftGroup shard, HostEntry host, FetchBackup request, CancellationToken cancel)
+    private static async Task<Backup> From(
+        RaftGroup shard, HostEntry host, FetchBackup request, CancellationToken cancel)
     {
         var provider = ((ExtendedActorSystem)shard.System).Provider;
         var source = provider.ResolveActorRef(
-            $"{RemotePeers.RootOf(host.Address, provider.DefaultAddress)}/user/{BackupSource.NameOf(shard.Link.Shard!.Name)}");
+            $"{RemotePeers.RootOf(host.Address, provider.DefaultAddress)}/user/"
+            + BackupSource.NameOf(shard.Link.Shard!.Name));
         var image = OwnFile.Nameless(StoredNodes.Of(shard.System.Settings.Config, shard.Settings)!.Folder);
         try
         {

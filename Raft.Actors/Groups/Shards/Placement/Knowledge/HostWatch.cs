@@ -50,8 +50,8 @@ internal sealed class HostWatch(PlacementSettings settings)
         reports[own.From] = own;
         var alive = reports.Values.SelectMany(report => report.Heard.Append(report.From)).ToHashSet();
         var zones = hosts.Where(host => alive.Contains(host.Node)).Select(host => host.Zone).Append("").ToHashSet();
-        // A whole zone is usually cut off and not lost, and its replicas would fill the other zones. So a host's silence
-        // counts only while its zone shows life.
+        // A whole zone is usually cut off and not lost, and its replicas would fill the other zones. So a host's
+        // silence counts only while its zone shows life.
         _silentSince = hosts.Where(host => !alive.Contains(host.Node) && zones.Contains(host.Zone) && !host.IsRefused)
             .ToDictionary(host => host.Node, host => hasWatched ? _silentSince.GetValueOrDefault(host.Node, now) : now);
         Overdue = [.. _silentSince.Where(one => now - one.Value >= settings.DeadServer).Select(one => one.Key).Order()];

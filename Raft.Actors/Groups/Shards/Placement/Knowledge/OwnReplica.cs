@@ -87,7 +87,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
 
 /// <summary>What a host knows about itself.</summary>
 /// <param name="Replicas">Its node of each shard.</param>
-/// <param name="Cluster">The addresses of the members of Akka.Cluster with the set's role; none until it has joined.</param>
+/// <param name="Cluster">
+/// The addresses of the members of Akka.Cluster with the set's role; none until it has joined.
+/// </param>
 /// <param name="Levels">The feature levels of its release.</param>
 /// <param name="Classes">See <see cref="PeerEnvelope.Classes"/>.</param>
 /// <param name="MemoryRoom">The memory that new replicas may take.</param>

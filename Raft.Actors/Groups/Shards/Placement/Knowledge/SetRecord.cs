@@ -28,7 +28,9 @@ internal sealed class SetRecord
         _current = stored;
     }
 
-    /// <summary>Whether all hosts have had the setting. Only then is the record stored, and does anything move.</summary>
+    /// <summary>
+    /// Whether all hosts have had the setting. Only then is the record stored, and does anything move.
+    /// </summary>
     public bool IsPlaced { get; set; }
 
     public IEnumerable<HostEntry> Hosts => _hosts.Values;

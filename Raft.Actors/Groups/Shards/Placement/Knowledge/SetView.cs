@@ -40,8 +40,10 @@ internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictiona
     public bool IsMoving => Members.Target is not null || Members.IsJoint;
 
     /// <summary>The leader that has reported these members, or null.</summary>
-    public NodeId? Leader { get; } = Replicas.Where(one => Entry is not null && one.Value.History == Entry.History
-        && one.Value.IsOf(Entry) && one.Value.Lead?.Term == Entry.Term).Select(one => (NodeId?)one.Key).FirstOrDefault();
+    public NodeId? Leader { get; } = Replicas
+        .Where(one => Entry is not null && one.Value.History == Entry.History && one.Value.IsOf(Entry)
+            && one.Value.Lead?.Term == Entry.Term)
+        .Select(one => (NodeId?)one.Key).FirstOrDefault();
 
     public LeaderReport? Lead => Leader is { } leader ? Replicas[leader].Lead : null;
 

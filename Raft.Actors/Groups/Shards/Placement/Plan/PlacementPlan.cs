@@ -58,7 +58,9 @@ internal sealed class PlacementPlan
         return plan;
     }
 
-    /// <summary>Chooses the first members of new shards. The founder is one of each, until the plan evens that out.</summary>
+    /// <summary>
+    /// Chooses the first members of new shards. The founder is one of each, until the plan evens that out.
+    /// </summary>
     public static IEnumerable<List<Member>> FirstMembers(SetView set, IEnumerable<ShardView> shards)
     {
         var loads = new HostLoads(set);
@@ -84,7 +86,8 @@ internal sealed class PlacementPlan
     {
         var members = shard.Members;
         var moved = members.Members.Values.FirstOrDefault(member => _set[member.Node] is { IsLive: true } host
-            && host.Entry.Address != member.Place && members.Members.Values.All(one => one.Place != host.Entry.Address));
+            && host.Entry.Address != member.Place
+            && members.Members.Values.All(one => one.Place != host.Entry.Address));
         if (moved is null)
             return false;
         var address = _set[moved.Node].Entry.Address;
@@ -102,7 +105,8 @@ internal sealed class PlacementPlan
         var arrivals = shard.NextVoters.Except(shard.Members.Voters).ToList();
         // An arrival that has just started again has not checked its replay, and cannot until it has caught up.
         var why = arrivals.Where(host => !IsUsable(shard, host)).Select(host => $"{host} cannot take it")
-            .FirstOrDefault() ?? (shard.Members.Voters.Any(voter => Differs(shard, voter)) ? _set.WhyFrozen(shard) : null);
+            .FirstOrDefault()
+                ?? (shard.Members.Voters.Any(voter => Differs(shard, voter)) ? _set.WhyFrozen(shard) : null);
         return why is null || Add(
             shard, AutopilotAction.Abort, Reconfiguration.Abort(shard.Members),
             $"Aborts the move of {_set.NameOf(shard)}, because {why}");
@@ -123,7 +127,8 @@ internal sealed class PlacementPlan
         {
             // The leader removes a member with another disk before it adds it.
             var again = Reconfiguration.With(shard.Members, shard.Members.Members[voter], votes: true);
-            return Move(shard, voter, voter, again, $"Rebuilds {_set.NameOf(shard)} on {voter}, which has lost its disk");
+            return Move(
+                shard, voter, voter, again, $"Rebuilds {_set.NameOf(shard)} on {voter}, which has lost its disk");
         }
 
         foreach (var voter in voters.Where(voter => voter != shard.Leader))
@@ -176,7 +181,8 @@ internal sealed class PlacementPlan
         // The moves beyond those that can begin now would be planned again anyway.
         for (var left = 2 * HostLoads.MostArrivals * _set.Hosts.Count; left > 0; left--)
         {
-            var hosts = _set.Hosts.Where(host => host.IsLive).Select(host => host.Node).OrderBy(_loads.CountOf).ToList();
+            var hosts = _set.Hosts.Where(host => host.IsLive).Select(host => host.Node).OrderBy(_loads.CountOf)
+                .ToList();
             var moves =
                 from to in hosts
                 where _set[to] is { IsRemoved: false, Report.IsSteady: true }

@@ -11,7 +11,8 @@ namespace Raft.Actors.Placement;
 internal sealed class OwnShards(ActorSystem system, PlacedSet set)
 {
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(system);
-    private readonly string[] _names = [.. ShardPlace.All(set.Settings.Set, set.Settings.Shards).Select(one => one.Group)];
+    private readonly string[] _names =
+        [.. ShardPlace.All(set.Settings.Set, set.Settings.Shards).Select(one => one.Group)];
     private readonly DiskSpace _disk = new(StoredNodes.Of(system.Settings.Config, set.Node)!.Files.First());
     private readonly MemoryPlan _memory = MemoryPlans.Of(system).For(set.Node.Memory);
     private KnownRelease? _release;
@@ -27,13 +28,16 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
             return null;
         // One full member stops the growth of all its shards, so a fifth stays free for that growth.
         var memory = (_memory.LimitOf(MemoryShare.State) / 5 * 4) - _memory.Held(MemoryShare.State);
-        return new([.. groups.Select(Describe)], cluster, levels, classes, memory, (_disk.Bytes() ?? long.MaxValue) / 5 * 4);
+        return new(
+            [.. groups.Select(Describe)], cluster, levels, classes, memory, (_disk.Bytes() ?? long.MaxValue) / 5 * 4);
     }
 
     private OwnReplica Describe(RaftGroup? group, int shard)
     {
         if (group is not { Link: var link })
-            return new(set.Latest?.Report.IsSteady == true ? NodeStage.Stopped : NodeStage.Reading, ClusterConfiguration.Empty);
+            return new(
+                set.Latest?.Report.IsSteady == true ? NodeStage.Stopped : NodeStage.Reading,
+                ClusterConfiguration.Empty);
         var facts = link.Health.Facts;
         var stage = link.IsDeleted && group.Stopped.IsCompleted ? NodeStage.Deleted
             : group.Stopped.Exception?.InnerException is { InnerException: ReplayRefusedException } ? NodeStage.Refused

@@ -127,7 +127,8 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
             _stored.Write(record).PipeTo(Self, success: () => new Saved(record));
         }
 
-        _removals.RemoveAll(one => one.Done.Task.IsCompleted || (host.IsStored(one.Host) && one.Done.TrySetResult(null)));
+        _removals.RemoveAll(one => one.Done.Task.IsCompleted
+            || (host.IsStored(one.Host) && one.Done.TrySetResult(null)));
         _actions.CarryOut(round);
         // While Akka.Cluster waits for a member, no other one can join or leave completely.
         foreach (var member in _cluster.State.Unreachable.Where(one => one.Status != MemberStatus.Down))
@@ -144,7 +145,8 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
         foreach (var address in round.Receivers)
         {
             var root = RemotePeers.RootOf(address, provider.DefaultAddress);
-            if (ActorPath.TryParse($"{root}/user/{NameOf(Settings.Set)}", out var path) && !_unreachable.Has(path.Address))
+            if (ActorPath.TryParse($"{root}/user/{NameOf(Settings.Set)}", out var path)
+                && !_unreachable.Has(path.Address))
                 provider.ResolveActorRef(path).Tell(round.Report, Self);
         }
     }
@@ -186,10 +188,11 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
 
     private void WarnIfForeign(HostReport report)
     {
-        if ((report.ClusterId != Settings.ClusterId || report.Shards != Settings.Shards) && _throttle.Allows(report.From))
+        if ((report.ClusterId != Settings.ClusterId || report.Shards != Settings.Shards)
+            && _throttle.Allows(report.From))
             _log.Warning(
-                "The set {0} ignores {1} at {2}, which has another cluster id or number of shards: {3} and {4}. Correct "
-                + "that host's settings, or its seed nodes", Settings.Set, report.From, Sender.Path.Address,
+                "The set {0} ignores {1} at {2}, which has another cluster id or number of shards: {3} and {4}. "
+                + "Correct that host's settings, or its seed nodes", Settings.Set, report.From, Sender.Path.Address,
                 report.ClusterId, report.Shards);
     }
 

@@ -4,15 +4,17 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Placement;
 
 /// <summary>
-/// <c>raft remove NODE --group SHARD</c> in a placed set. It sets aside a replica that placement will not touch, so that
-/// its host can get the shard again. The data is kept whole in another folder.
+/// <c>raft remove NODE --group SHARD</c> in a placed set. It sets aside a replica that placement will not touch, so
+/// that its host can get the shard again. The data is kept whole in another folder.
 /// </summary>
 internal static class ReplicaRemoval
 {
     private static readonly ShardStep[] Steps =
         [ShardStep.Check, ShardStep.Stop, ShardStep.SetAside, ShardStep.Start, ShardStep.Finish];
 
-    /// <summary>Carries it out. Returns the folder of the copy on that host, or an empty text if it had no data.</summary>
+    /// <summary>
+    /// Carries it out. Returns the folder of the copy on that host, or an empty text if it had no data.
+    /// </summary>
     /// <exception cref="InvalidDataException">It is refused, and nothing has changed.</exception>
     /// <exception cref="IOException">It has begun, and is not complete.</exception>
     public static async Task<string> Run(RaftGroup shard, NodeId node, TimeSpan timeout)
@@ -32,9 +34,11 @@ internal static class ReplicaRemoval
             var order = new ShardOrder(shard.Settings.ClusterId, shard.Name, node, step, id);
             var report = node == shard.Settings.Node
                 ? await RaftGroups.Get(shard.System).Keeper.Serve(order).ConfigureAwait(false)
-                : await new ShardOrders(shard).Send(host, order, ShardRestoreDriver.LimitOf(step)).ConfigureAwait(false);
+                : await new ShardOrders(shard).Send(host, order, ShardRestoreDriver.LimitOf(step))
+                    .ConfigureAwait(false);
             if (report is not { Problem: "" })
-                throw new IOException($"the step {step} has failed on {node}: {report?.Problem ?? "it does not respond"}");
+                throw new IOException(
+                    $"the step {step} has failed on {node}: {report?.Problem ?? "it does not respond"}");
             folder += report.Folder;
         }
 

@@ -33,8 +33,8 @@ internal sealed class RoundActions(ActorSystem system, PlacementSettings setting
         foreach (var group in round.Outdated.Select(shard => own[shard]!))
         {
             log.Error(
-                "Shard {0} stops on {1}, because a restore or a recovery has replaced its history. The replica keeps its "
-                + "data, and raft status says what to do", group.Name, settings.Node);
+                "Shard {0} stops on {1}, because a restore or a recovery has replaced its history. The replica keeps "
+                + "its data, and raft status says what to do", group.Name, settings.Node);
             _ = group.Stop(TimeSpan.Zero, default);
         }
 

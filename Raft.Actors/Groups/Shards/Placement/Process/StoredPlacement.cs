@@ -52,7 +52,9 @@ internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings,
             await Write(record with { Hosts = [], Shards = [] }).ConfigureAwait(false);
     }
 
-    /// <summary>Refuses settings without placement for a placed folder. Its empty nodes would pass for new shards.</summary>
+    /// <summary>
+    /// Refuses settings without placement for a placed folder. Its empty nodes would pass for new shards.
+    /// </summary>
     /// <exception cref="RaftConfigException">The set is placed on this disk.</exception>
     public async Task RequireUnplaced()
     {

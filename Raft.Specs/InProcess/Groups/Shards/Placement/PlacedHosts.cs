@@ -15,7 +15,7 @@ using Shop;
 
 namespace Raft.Specs.Embedding.Admin;
 
-/// <summary>Web applications n0, n1 and so on in one Akka.Cluster, with the placed set <c>bank</c>. n0 is the seed.</summary>
+/// <summary>Web applications n0, n1 and so on in one Akka.Cluster, with the placed set <c>bank</c>.</summary>
 internal sealed class PlacedHosts : IAsyncDisposable
 {
     private readonly int[] _ports;
@@ -29,7 +29,8 @@ internal sealed class PlacedHosts : IAsyncDisposable
         Accounts =
         [
             .. Enumerable.Range(0, shards).Select(shard =>
-                Enumerable.Range(0, 999).Select(n => $"a{n}").First(key => ShardedClient.ShardOf(key, shards) == shard)),
+                Enumerable.Range(0, 999).Select(n => $"a{n}")
+                    .First(key => ShardedClient.ShardOf(key, shards) == shard)),
         ];
         Shop = new(size) { HasNodes = false, Services = AddServices };
     }
@@ -52,18 +53,25 @@ internal sealed class PlacedHosts : IAsyncDisposable
         ["idlePause"] = "0s",
     };
 
-    /// <summary>Returns the roles of a host, apart from <c>raft</c>.</summary>
-    public Func<int, string[]> Roles { get; init; } = _ => [];
+    /// <summary>The seed node for the next starts.</summary>
+    public int Seed { get; set; }
 
     public Action<IServiceCollection> Services { get; init; } = _ => { };
 
     public IReadOnlyCollection<int> Running => _running;
 
+    public string Backup => Path.Combine(Shop.Folder, "bank.raft");
+
+    /// <summary>The members of a shard.</summary>
+    public int[] HostsOf(int shard) =>
+        [.. SetOf(_running.Min).Latest!.View.Shards[shard].Members.Members.Keys.Select(node => NumberOf(node.Value))];
+
     public string AddressOf(int host) => $"127.0.0.1:{_ports[host]}";
 
     public ActorSystem SystemOf(int host) => Shop[host].GetRequiredService<ActorSystem>();
 
-    public RaftShards ShardsOf(int host) => RaftShards.Of(Shop[host].GetRequiredService<IRequiredActor<Bank>>().ActorRef);
+    public RaftShards ShardsOf(int host) =>
+        RaftShards.Of(Shop[host].GetRequiredService<IRequiredActor<Bank>>().ActorRef);
 
     public PlacedSet SetOf(int host) => RaftGroups.Get(SystemOf(host)).PlacementOf("bank")!;
 
@@ -78,7 +86,8 @@ internal sealed class PlacedHosts : IAsyncDisposable
         await Task.WhenAll(hosts.Select(Shop.Start));
         _running.UnionWith(hosts);
         await Wait.Until("the hosts have joined", () => _running.All(host => _running.All(other =>
-            Akka.Cluster.Cluster.Get(SystemOf(host)).State.Members.Any(member => member.Address.Port == _ports[other]))));
+            Akka.Cluster.Cluster.Get(SystemOf(host)).State.Members
+                .Any(member => member.Address.Port == _ports[other]))));
         return this;
     }
 
@@ -124,18 +133,41 @@ internal sealed class PlacedHosts : IAsyncDisposable
     public Task<Cli> Raft(params string[] arguments) =>
         Cli.RunPatiently([.. arguments, "--nodes", Shop.Root(_running.Min), "--token", "admin"]);
 
+    /// <summary>Runs the raft command against the first running host, and expects an exit code.</summary>
+    public async Task<Cli> Online(int code, params string[] arguments) => Ends(code, await Raft(arguments));
+
+    /// <summary>Runs the raft command on the folder of a stopped host, and expects an exit code.</summary>
+    public async Task<Cli> Offline(int host, int code, params string[] arguments) => Ends(code, await Cli.Run(
+    [
+        .. arguments, "--group", "bank", "--config", Shop.Settings, "--set", $"raft:node=n{host}",
+        "--data", Shop.Data(host),
+    ]));
+
+    /// <summary>Waits until <c>raft status</c> has a text.</summary>
+    public Task<Cli> Reports(string text) => Wait.For(
+        $"the status has '{text}'", () => Raft("status", "--json"),
+        status => status.Output.Contains(text, StringComparison.Ordinal));
+
     public ValueTask DisposeAsync() => Shop.DisposeAsync();
+
+    private static int NumberOf(string node) => int.Parse(node[1..], System.Globalization.CultureInfo.InvariantCulture);
+
+    private static Cli Ends(int code, Cli result)
+    {
+        Assert.True(result.Code == code, $"exit code {result.Code}: {result.Output}{result.Error}");
+        return result;
+    }
 
     private void AddServices(IServiceCollection services) => Services(services
         .AddAkka("shop", (akka, provider) =>
         {
             var section = provider.GetRequiredService<IConfiguration>().GetSection("raft");
-            var host = int.Parse(section["node"]![1..], System.Globalization.CultureInfo.InvariantCulture);
+            var host = NumberOf(section["node"]!);
             akka.ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
                 .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend)
                 .WithRemoting("127.0.0.1", _ports[host], "127.0.0.1")
                 .WithRaftRemoting(section)
-                .WithClustering(new() { SeedNodes = [$"akka.tcp://shop@{AddressOf(0)}"], Roles = ["raft", .. Roles(host)] })
+                .WithClustering(new() { SeedNodes = [$"akka.tcp://shop@{AddressOf(Seed)}"], Roles = ["raft"] })
                 .WithRaftShards<Bank>(
                     "bank", Accounts.Length, section,
                     request => (request as Deposit)?.Account ?? ((BalanceOf)request).Account);

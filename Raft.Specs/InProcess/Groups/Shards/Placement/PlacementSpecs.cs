@@ -1,4 +1,13 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Client;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
 using Raft.Specs.Host;
+using Shop;
 
 namespace Raft.Specs.Embedding.Admin;
 
@@ -20,5 +29,109 @@ public sealed class PlacementSpecs
             await bank.Deposit(1, host);
         foreach (var host in bank.Running)
             Assert.All(await bank.Balances(host), balance => Assert.Equal(11, balance));
+
+        // A process without a node knows one host, which lacks half of the shards.
+        using var outside = ActorSystem.Create("client", """
+            akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }
+            """);
+        var shards = ShardedClient.Connect(outside, "bank", 4, Address.Parse($"akka.tcp://shop@{bank.AddressOf(5)}"));
+        foreach (var account in bank.Accounts)
+            Assert.Equal(12, await shards.For(account).For<Bank>().Send(new Deposit(account, 1)));
+
+        var owner = (await bank.Online(0, "status", "--key", bank.Accounts[2])).Output.TrimEnd().Split('\t');
+        Assert.Equal(("bank-3", string.Join(',', bank.HostsOf(2).Select(host => $"n{host}"))), (owner[0], owner[2]));
+    }
+
+    [Fact]
+    public async Task A_host_is_drained_and_taken_back_and_a_lost_disk_is_rebuilt()
+    {
+        await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2);
+        await bank.Deposit(5);
+        Assert.Contains("only 2 others run", (await bank.Online(1, "remove", "n2")).Error);
+
+        await bank.Start(3);
+        await bank.Online(0, "remove", "n2");
+        Assert.Equal((0, 4), (bank.ReplicasOn(2), bank.ReplicasOn(3)));
+
+        await bank.Online(0, "add", "n2", bank.AddressOf(2));
+        await bank.Lose(1);
+        await bank.Start(1);
+        await Wait.Until("each has three", () => bank.Running.All(host => bank.ReplicasOn(host) == 3));
+        await bank.Settled();
+        Assert.All(await bank.Balances(host: 1), balance => Assert.Equal(5, balance));
+    }
+
+    [Fact]
+    public async Task What_covers_only_local_shards_refuses_or_follows_the_leader()
+    {
+        ConcurrentDictionary<RaftGroup, bool> led = [];
+        await using var bank = new PlacedHosts(size: 4)
+        {
+            Services = services => services.AddSingleton(led).AddRaftLeaderService<Reader>("bank"),
+        };
+        await bank.Found(0, 1, 2);
+        await bank.Start(3);
+        await bank.Online(0, "remove", "n0");
+        await bank.Settled();
+
+        await Wait.Until("the service runs for each shard, and none on the drained host", () =>
+            led.Keys.Where(shard => shard.Settings.Node.Value != "n0").DistinctBy(shard => shard.Name).Count() == 4
+            && led.Count == 4);
+        var guest = bank.ShardsOf(0).Groups[0];
+        var feed =
+            await Assert.ThrowsAsync<InvalidOperationException>(async () => await FeedOf(guest, default).FirstAsync());
+        Assert.Contains("no replica of bank-1", feed.Message);
+        var router = bank.Shop[1].GetRequiredService<Akka.Hosting.IRequiredActor<Bank>>().ActorRef;
+        var subscription = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => router.Ask<object>(reader => new SubscribeToChanges(reader), Wait.Limit, default));
+        Assert.Contains("only the shards on this host", subscription.Message);
+    }
+
+    [Fact]
+    public async Task A_set_under_autopilot_becomes_placed_in_a_rolling_restart_and_cannot_go_back()
+    {
+        await using var bank = new PlacedHosts(size: 4);
+        bank.Settings["autopilot:replicas"] = "0";
+        await bank.Start(0, 1, 2, 3);
+        await Wait.For("the order succeeds", () => bank.Raft("bootstrap"), result => result.Code == 0);
+        await bank.Deposit(1);
+        await Wait.Until("every host has every shard", () => bank.Running.All(host => bank.ReplicasOn(host) == 4));
+
+        bank.Settings["autopilot:replicas"] = "3";
+        foreach (var host in (int[])[3, 2, 1, 0])
+        {
+            Assert.All(bank.Running, one => Assert.True(host < 3 || bank.ReplicasOn(one) == 4));
+            await bank.Stop(host);
+            bank.Seed = bank.Running.First();
+            await bank.Start(host);
+            await bank.Deposit(1, host);
+        }
+
+        await Wait.Until("each has three", () => bank.Running.All(host => bank.ReplicasOn(host) == 3));
+        await bank.Settled();
+        Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
+
+        await bank.Stop(3);
+        bank.Settings["autopilot:replicas"] = "0";
+        Assert.Contains("are placed", (await Assert.ThrowsAsync<RaftConfigException>(() => bank.Start(3))).Message);
+    }
+
+    private static IAsyncEnumerable<RaftChange<RaftMap<string, long>>> FeedOf(
+        RaftGroup shard, CancellationToken cancel) => shard.Client.For<Bank>().Changes(cancel);
+
+    private sealed class Reader(ConcurrentDictionary<RaftGroup, bool> led) : IRaftLeaderService
+    {
+        public async Task Run(RaftLeaderContext leader, CancellationToken cancel)
+        {
+            try
+            {
+                await foreach (var _ in FeedOf(leader.Group, cancel))
+                    led[leader.Group] = true;
+            }
+            finally
+            {
+                led.TryRemove(leader.Group, out _);
+            }
+        }
     }
 }

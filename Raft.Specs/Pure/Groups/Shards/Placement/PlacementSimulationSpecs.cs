@@ -19,6 +19,17 @@ public sealed class PlacementSimulationSpecs
     }
 
     [Fact]
+    public void Twelve_hosts_settle_and_an_idle_one_sends_only_for_its_replicas_and_to_each_host()
+    {
+        var shards = SpecRun.NightlySize(16, 256);
+        var (small, large) = (IdleSet.Of(hosts: 4, shards: 4), IdleSet.Of(hosts: 12, shards));
+
+        Assert.Equal(shards / 4, large.Replicas);
+        Assert.Equal(small.Reports / 3 * 11, large.Reports, tolerance: 1.0);
+        Assert.InRange(large.NodeMessages / large.Replicas, 0, 1.2 * small.NodeMessages / small.Replicas);
+    }
+
+    [Fact]
     public void A_seed_replays_exactly()
     {
         Assert.Equal(TraceOf(23), TraceOf(23));

@@ -4,7 +4,9 @@ using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>What needs a restore or a recovery of a placed set, and the slips of the operator who carries that out.</summary>
+/// <summary>
+/// What needs a restore or a recovery of a placed set, and the slips of the operator who carries that out.
+/// </summary>
 internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOperator command, ClusterLife life)
 {
     public IReadOnlyList<Action> Episodes => [LoseMajority, RestoreByMistake, RestoreTheSet];
@@ -15,8 +17,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         var backups = Prepare();
         var voters = checks.MembersOf(world.Pick(checks.Shards)).Voters.Select(voter => world[voter]);
         var lost = voters.OrderBy(_ => world.Random.Next()).Take(2 + world.Random.Next(2)).ToList();
-        var survivors = checks.Shards.Select(shard => (shard, SurvivorsOf(shard, lost))).Where(one => one.Item2.Count < 2)
-            .ToDictionary();
+        var survivors = checks.Shards.Select(shard => (shard, SurvivorsOf(shard, lost)))
+            .Where(one => one.Item2.Count < 2).ToDictionary();
         lost.ForEach(host => host.Shutdown());
         life.Provide(PlacedWorld.Replicas + 1);
         world.Run(ClusterLife.LongOutage);
@@ -53,7 +55,9 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         SetAsideStopped();
     });
 
-    /// <summary>A shard is restored although it serves. That copy must not take over when the shard fails later.</summary>
+    /// <summary>
+    /// A shard is restored although it serves. That copy must not take over when the shard fails later.
+    /// </summary>
     private void RestoreByMistake() => life.Calmly(() =>
     {
         var (backups, shard) = (Prepare(), world.Pick(checks.Shards));
@@ -62,7 +66,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         wrong.Shutdown();
         command.Restore(wrong, shard, backups[shard]);
         wrong.Boot();
-        world.Await("the copy to stop", () => wrong.Replicas[shard].Describe().Stage == NodeStage.Stopped ? null : "runs");
+        world.Await(
+            "the copy to stop", () => wrong.Replicas[shard].Describe().Stage == NodeStage.Stopped ? null : "runs");
         life.Settle();
         voters = [.. checks.MembersOf(shard).Voters.Select(voter => world[voter])];
         foreach (var host in voters.Skip(1))
@@ -95,7 +100,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         life.Provide(PlacedWorld.Replicas + 1);
         life.Settle();
         // Hosts that are dead and replaced could have any shard, as far as a restore can tell.
-        foreach (var host in world.Hosts.Where(one => one.IsSpare && world.Running.First().Latest!.View.Find(one.Id) != null))
+        var known = world.Running.First().Latest!.View;
+        foreach (var host in world.Hosts.Where(one => one.IsSpare && known.Find(one.Id) is not null))
             command.SetRemoved(host, true);
         byte[][] backups = [.. checks.Shards.Select(command.Backup)];
         life.Settle();
@@ -124,7 +130,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
             }
 
             var free = usable.Where(host => !host.Replicas[shard].HasData).OrderBy(_ => world.Random.Next());
-            foreach (var host in free.Prepend(survivor).OfType<PlacedProcess>().Take(world.Happens(0.2) ? 2 : 1).ToList())
+            var times = world.Happens(0.2) ? 2 : 1;
+            foreach (var host in free.Prepend(survivor).OfType<PlacedProcess>().Take(times).ToList())
             {
                 host.Shutdown();
                 stopped.Add(host);
@@ -179,7 +186,9 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         host.Boot();
     }
 
-    /// <summary>Keeps one of two rivals, as the problem says. Returns what the shard still waits for, or null.</summary>
+    /// <summary>
+    /// Keeps one of two rivals, as the problem says. Returns what the shard still waits for, or null.
+    /// </summary>
     private string? Choose(int shard)
     {
         if (!world.Writes.AwaitsReplacement(shard))

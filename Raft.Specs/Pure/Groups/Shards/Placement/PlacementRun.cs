@@ -19,7 +19,8 @@ internal sealed class PlacementRun
     private PlacementRun(int seed, Action<string>? trace)
     {
         // Every fifth set has no zones, so that any host can take any replica.
-        _world = new(seed, seed % 4 == 0 ? 8 : 4, [.. Zones.Select(zone => seed % 5 == 0 ? "" : $"zone-{zone}")], trace);
+        _world = new(
+            seed, seed % 4 == 0 ? 8 : 4, [.. Zones.Select(zone => seed % 5 == 0 ? "" : $"zone-{zone}")], trace);
         _checks = new(_world);
         _command = new(_world, _checks);
         _life = new(_world, _checks, _command);
@@ -28,7 +29,9 @@ internal sealed class PlacementRun
     public static Result Of(int seed, Action<string>? trace = null) =>
         OnOwnThread(() => new PlacementRun(seed, trace).Run(seed));
 
-    /// <summary>Only without a scheduler or a synchronization context does each await go on at once, in the seed's order.</summary>
+    /// <summary>
+    /// Only without a scheduler or a synchronization context does each await go on at once, in the seed's order.
+    /// </summary>
     public static T OnOwnThread<T>(Func<T> run) => Task.Factory
         .StartNew(run, default, TaskCreationOptions.LongRunning, TaskScheduler.Default).GetAwaiter().GetResult();
 
@@ -52,7 +55,8 @@ internal sealed class PlacementRun
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             _world.Say($"failed: {failure.Message}");
-            return new(seed, _world.Events, failure is CheckFailed or InvariantViolation ? failure.Message : $"{failure}");
+            return new(
+                seed, _world.Events, failure is CheckFailed or InvariantViolation ? failure.Message : $"{failure}");
         }
     }
 
@@ -90,7 +94,8 @@ internal sealed class PlacementRun
         foreach (var shard in _checks.Shards)
         {
             foreach (var voter in _checks.MembersOf(shard).Voters.Select(one => _world[one].Replicas[shard].Server))
-                _world.Await($"{writes[shard]} on {voter.Id}", () => voter.State.Includes(writes[shard]) ? null : "lost", 5);
+                _world.Await(
+                    $"{writes[shard]} on {voter.Id}", () => voter.State.Includes(writes[shard]) ? null : "lost", 5);
         }
     }
 

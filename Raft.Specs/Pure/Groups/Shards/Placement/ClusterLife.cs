@@ -3,7 +3,9 @@ using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>What happens to a placed set in its ordinary life. None of it may lose a write or need a repair by hand.</summary>
+/// <summary>
+/// What happens to a placed set in its ordinary life. None of it may lose a write or need a repair by hand.
+/// </summary>
 internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, PlacedOperator command)
 {
     /// <summary>Longer than it takes to declare a host dead, and to move its replicas.</summary>
@@ -36,7 +38,8 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
         world.Mishap = mishap;
     }
 
-    private List<PlacedProcess> Spares() => [.. world.Hosts.Where(host => host.IsSpare).OrderBy(_ => world.Random.Next())];
+    private List<PlacedProcess> Spares() =>
+        [.. world.Hosts.Where(host => host.IsSpare).OrderBy(_ => world.Random.Next())];
 
     private void Grow()
     {

@@ -123,7 +123,8 @@ internal sealed class PlacedWorld
         foreach (var site in Sites)
         {
             site.Cluster.Heal();
-            site.Cluster.Partition([.. _apart.Select(host => host.Id)], [.. Hosts.Except(_apart).Select(one => one.Id)]);
+            site.Cluster.Partition(
+                [.. _apart.Select(host => host.Id)], [.. Hosts.Except(_apart).Select(one => one.Id)]);
         }
     }
 
@@ -136,7 +137,9 @@ internal sealed class PlacedWorld
             Carry(from, to, () => to.Hear(report));
     }
 
-    /// <summary>Delivers a message to the process that runs now, or loses it. Messages can overtake each other.</summary>
+    /// <summary>
+    /// Delivers a message to the process that runs now, or loses it. Messages can overtake each other.
+    /// </summary>
     public void Carry(PlacedProcess from, PlacedProcess to, Action arrive)
     {
         if (!Happens(Loss) && Reaches(from, to) && to.IsUp)

@@ -15,9 +15,12 @@ internal sealed class PlacedWrites(PlacedWorld world)
 
     private readonly Shard[] _shards = [.. world.Sites.Select(site => new Shard(site.Writes.Root))];
     private long _number;
+    private bool _hasStopped;
 
     public void Start() => world.After(world.UpTo(800), () =>
     {
+        if (_hasStopped)
+            return;
         foreach (var (shard, site) in world.Sites.Index())
         {
             foreach (var server in site.Servers.Where(one => one.Node.Role?.Kind == NodeRole.Leader))
@@ -27,6 +30,8 @@ internal sealed class PlacedWrites(PlacedWorld world)
 
         Start();
     });
+
+    public void Stop() => _hasStopped = true;
 
     /// <summary>The last acknowledged write of a shard.</summary>
     public Write LatestOf(int shard) => _shards[shard].Latest;

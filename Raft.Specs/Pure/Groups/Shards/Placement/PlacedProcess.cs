@@ -22,7 +22,8 @@ internal sealed class PlacedProcess
     public PlacedProcess(PlacedWorld world, int number, string zone)
     {
         _world = world;
-        Replicas = [.. world.Sites.Select((site, shard) => new PlacedReplica(world, this, shard, site.Servers[number]))];
+        Replicas =
+            [.. world.Sites.Select((site, shard) => new PlacedReplica(world, this, shard, site.Servers[number]))];
         var member = Replicas[0].Server.Member;
         Entry = new HostEntry(member.Node, member.Place) { Zone = zone, Replicas = PlacedWorld.Replicas };
     }
@@ -156,7 +157,8 @@ internal sealed class PlacedProcess
     {
         Later(PlacedWorld.Interval, Round);
         List<string> cluster =
-            [.. _world.Hosts.Where(host => IsListedBy(this) && host.IsListedBy(this)).Select(host => host.Entry.Address)];
+            [.. _world.Hosts.Where(host => IsListedBy(this) && host.IsListedBy(this))
+                .Select(host => host.Entry.Address)];
         var room = IsFull ? -1 : long.MaxValue;
         var own = new HostFacts(
             [.. Replicas.Select(one => one.Describe())], cluster, new(0, FeatureLevel.KnownLibrary), null, room, room);

@@ -60,12 +60,14 @@ internal sealed class PlacedChecks(PlacedWorld world)
     /// <summary>Checks that every running host has a problem of a shard.</summary>
     public void CheckIsReported(int shard, ProblemCode code)
     {
-        foreach (var host in world.Running.Where(host => host.Latest?.Symptoms[shard].Any(one => one.Code == code) != true))
+        if (world.Running.FirstOrDefault(one => one.Latest?.Symptoms[shard].Any(its => its.Code == code) != true)
+            is { } host)
             throw new CheckFailed($"{host.Id} does not report {code.Name()} for shard {shard + 1}");
     }
 
     private PlacedProcess? PreferredOf(int shard) => MembersOf(shard).Members.Values
-        .Where(member => member.Priority > Member.DefaultPriority).Select(member => world[member.Node]).FirstOrDefault();
+        .Where(member => member.Priority > Member.DefaultPriority).Select(member => world[member.Node])
+        .FirstOrDefault();
 
     private string? WhyFragile(int shard)
     {
@@ -81,7 +83,8 @@ internal sealed class PlacedChecks(PlacedWorld world)
     private string? WhyUnsettled(int shard)
     {
         var members = MembersOf(shard);
-        if (members.Members.Count != PlacedWorld.Replicas || members.Voters.Any(voter => Removed.Contains(world[voter])))
+        if (members.Members.Count != PlacedWorld.Replicas
+            || members.Voters.Any(voter => Removed.Contains(world[voter])))
             return $"shard {shard + 1} has the members {members}";
         return world.Running.Where(host => !members.IsMember(host.Id)
                 && host.Replicas[shard].Describe() is { IsBlank: false, Stage: not NodeStage.Stopped })

@@ -7,7 +7,9 @@ using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
 
-/// <summary>A simulated host's node of one shard, and its disk. Each step of a release can fail, or end in a crash.</summary>
+/// <summary>
+/// A simulated host's node of one shard, and its disk. Each step of a release can fail, or end in a crash.
+/// </summary>
 internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int shard, Server server) : IShardReplica
 {
     private ReplicaSteps _steps = new();
@@ -61,7 +63,8 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
             {
                 _isReleasing = false;
                 if (done.Exception?.InnerException is { } failure and not IOException)
-                    world.After(TimeSpan.Zero, () => throw new CheckFailed($"a release on {host.Id}: {failure.Message}"));
+                    world.After(TimeSpan.Zero, () =>
+                        throw new CheckFailed($"a release on {host.Id}: {failure.Message}"));
             },
             default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
@@ -129,7 +132,9 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         });
     }
 
-    /// <summary>Asks one of the members that the host knows for a barrier, and then any of them for its status.</summary>
+    /// <summary>
+    /// Asks one of the members that the host knows for a barrier, and then any of them for its status.
+    /// </summary>
     private async Task<string?> Objection()
     {
         var ledger = server.Node.Disk.ReadLedger();
@@ -147,7 +152,8 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         if (host.SightOf(shard).Entry is not { History: not 0 } entry)
             return done.Task;
         var (member, life) = (world[world.Pick(entry.Members.Voters)], host.Life);
-        var call = new ClientCall(1, request, 0) { History = HistoryIdentity.NameOf(entry.History, entry.Members.Epoch) };
+        var call =
+            new ClientCall(1, request, 0) { History = HistoryIdentity.NameOf(entry.History, entry.Members.Epoch) };
         world.Carry(host, member, () => member.Replicas[shard].Server.Node.Ask(
             call, answer => world.Carry(member, host, () => _ = life == host.Life && done.TrySetResult(answer))));
         return done.Task;

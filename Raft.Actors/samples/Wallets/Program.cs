@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.AspNetCore.Authentication;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Wallets;
+
+// Both are stored with the data. Choose enough shards for the most hosts that you expect.
+const string Set = "wallets";
+const int Shards = 12;
+
+var builder = WebApplication.CreateBuilder(args);
+var (configuration, raft) = (builder.Configuration, builder.Configuration.GetSection("raft"));
+var (host, port) = (configuration["host"], configuration.GetValue<int>("port"));
+CoordinatedShutdown? shutdown = null;
+builder.Services.AddAkka("wallets", akka => akka
+    .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
+    .WithRemoting(host, port, host)
+    .WithRaftRemoting(raft)
+    .WithClustering(new ClusterOptions
+    {
+        SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://wallets@{seed}")],
+        Roles = ["raft", $"zone-{configuration["zone"]}"],
+    })
+    .WithRaftShards<Balances>(Set, Shards, raft, request => ((IOfWallet)request).Wallet)
+    .AddStartup((system, _) => { shutdown = CoordinatedShutdown.Get(system); }));
+builder.Services.AddRaftClient<Balances>(Set);
+builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
+builder.Services.AddAuthorizationBuilder()
+    .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
+
+var app = builder.Build();
+app.MapHealth("live", "ready");
+app.MapPost("/wallets/{name:maxlength(64)}", (string name, int amount, IRaftClient<Balances> wallets) =>
+    Answer(() => wallets.Send(new TopUp(name, amount))));
+app.MapGet("/wallets/{name}", (string name, IRaftClient<Balances> wallets) =>
+    Answer(() => wallets.Read(new BalanceOf(name))));
+app.MapRaft("/raft").RequireAuthorization("operators");
+app.RunOrExplain();
+// The error tells a supervisor to restart a host that the split-brain resolver has downed.
+if (shutdown?.ShutdownReason is CoordinatedShutdown.ClusterDowningReason)
+{
+    Console.Error.WriteLine("Akka.Cluster has downed this member. Start it again.");
+    Environment.ExitCode = 1;
+}
+
+static async Task<IResult> Answer(Func<Task<long>> request)
+{
+    try
+    {
+        return Results.Ok(new { Balance = await request() });
+    }
+    catch (RaftRequestException none)
+    {
+        return Results.Problem($"{none.Outcome}", statusCode: 503);
+    }
+}

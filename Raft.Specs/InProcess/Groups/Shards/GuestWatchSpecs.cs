@@ -1,0 +1,26 @@
+using Raft.Actors;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>A host of a set without placement reports the shards that run on other hosts.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class GuestWatchSpecs
+{
+    [Fact]
+    public async Task A_shard_whose_hosts_are_all_down_is_missing_until_one_returns()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0, 1);
+        await bank.Deposit(5);
+        await bank.Online(0, "add", "n1", bank.AddressOf(1), "--group", "bank-1");
+
+        await bank.Shop.Stop(0);
+        await Wait.Until("the other shards are missing", () => Missing() == BankHosts.Shards - 1);
+
+        await bank.Start(0);
+        await Wait.Until("none is missing", () => Missing() == 0);
+
+        int Missing() =>
+            bank.Groups(1).Count(shard => shard.Problems().Any(one => one.Code == ProblemCode.ShardMissing));
+    }
+}

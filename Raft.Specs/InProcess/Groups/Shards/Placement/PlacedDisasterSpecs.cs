@@ -1,0 +1,78 @@
+using Raft.Specs.Host;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>The commands for a placed set that has lost data, on real hosts. No host has all shards.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class PlacedDisasterSpecs
+{
+    [Fact]
+    public async Task A_backup_restores_one_shard_while_the_hosts_run_and_the_set_in_parts()
+    {
+        await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);
+        await bank.Deposit(5);
+        await bank.Online(0, "backup", bank.Backup);
+        await bank.Deposit(100);
+
+        var elsewhere = Enumerable.Range(0, 4).Single(shard => !bank.HostsOf(shard).Contains(0));
+        await bank.Online(0, "restore", bank.Backup, "--group", $"bank-{elsewhere + 1}", "--yes", "--timeout", "2m");
+        Assert.Equal(Enumerable.Range(0, 4).Select(shard => shard == elsewhere ? 5L : 105), await bank.Balances());
+        await bank.Settled();
+
+        await bank.Lose(0, 1, 2, 3);
+        await bank.Offline(1, 0, "restore", bank.Backup, "--shards", "1-2");
+        await bank.Offline(2, 0, "restore", bank.Backup, "--shards", "3");
+        await bank.Start(0, 1, 2, 3);
+        await bank.Reports("shard-missing");
+        await bank.Online(1, "bootstrap");
+
+        await bank.Stop(3);
+        await bank.Offline(3, 0, "restore", bank.Backup, "--shards", "4");
+        await bank.Start(3);
+        await bank.Settled();
+        Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
+    }
+
+    [Fact]
+    public async Task The_survivors_recover_what_has_lost_its_majority_and_the_old_one_stops_when_it_returns()
+    {
+        await using var bank = await new PlacedHosts(size: 5).Found(0, 1, 2, 3, 4);
+        await bank.Deposit(5);
+        int[] lost = [.. bank.HostsOf(0).TakeLast(2)], survivors = [.. bank.Running.Except(lost)];
+        await bank.Stop([.. bank.Running]);
+
+        Assert.Contains("--without", (await bank.Offline(0, 2, "recover", "--yes")).Error);
+        foreach (var host in survivors)
+            await bank.Offline(
+                host, 0, "recover", "--yes", "--without", string.Join(',', lost.Select(one => $"n{one}")));
+        await bank.Start(survivors);
+        await bank.Settled();
+        await bank.Deposit(1);
+
+        await bank.Start(lost);
+        await bank.Reports($"raft remove n{lost[0]} --group bank-1");
+        await bank.Deposit(1, lost[0]);
+        Assert.All(await bank.Balances(lost[1]), balance => Assert.Equal(7, balance));
+        var setAside = await bank.Online(0, "remove", $"n{lost[0]}", "--group", "bank-1");
+        Assert.Contains("Its former data is in", setAside.Output);
+    }
+
+    [Fact]
+    public async Task A_shard_whose_hosts_are_all_down_is_missing_and_is_founded_only_when_they_are_given_up()
+    {
+        await using var bank = new PlacedHosts(size: 2, shards: 2);
+        bank.Settings["autopilot:replicas"] = "1";
+        await bank.Found(0, 1);
+        await bank.Deposit(5);
+        var shard = Enumerable.Range(0, 2).Single(one => bank.HostsOf(one) is [1]);
+        await bank.Lose(1);
+
+        Assert.Contains("Its last hosts were n1", (await bank.Reports("shard-missing")).Output);
+        var refusal = await bank.Online(1, "bootstrap", "--only", $"bank-{shard + 1}", "--yes");
+        Assert.Contains("raft remove n1", refusal.Error);
+
+        await bank.Online(0, "remove", "n1");
+        await bank.Online(0, "bootstrap", "--only", $"bank-{shard + 1}", "--yes");
+        Assert.Equal(Enumerable.Range(0, 2).Select(one => one == shard ? 0L : 5), await bank.Balances());
+    }
+}

@@ -1,0 +1,132 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
+using static Raft.Specs.Pure.Operations.SetSketch;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>The decisions of one host, and of its empty nodes, that the simulation's seeds rarely reach.</summary>
+public sealed class PlacementHostSpecs
+{
+    private int _seconds;
+
+    [Fact]
+    public void An_empty_node_never_votes_and_follows_only_the_leader_that_has_reported_it()
+    {
+        var sight = ShardSight.Unknown with { Entry = new(0, 0, History, MembersOf("abc")) { Term = 5 } };
+        var heartbeat = From(new AppendEntries(5, 0, 0, [], 0, 1, 1));
+
+        Assert.True(sight.Invites(Id('c'), heartbeat));
+        Assert.False(sight.Invites(Id('d'), heartbeat));
+        Assert.False(sight.Invites(Id('c'), From(new RequestVote(6, 9, 5))));
+        Assert.False(sight.Invites(Id('c'), From(new AppendEntries(4, 0, 0, [], 0, 1, 1))));
+        Assert.False(sight.Invites(Id('c'), heartbeat with { History = new(History + 1, 1, 0) }));
+        Assert.False(sight.Invites(Id('c'), heartbeat with { Epoch = 1 }));
+        Assert.False(ShardSight.Unknown.Invites(Id('c'), heartbeat));
+
+        static Received From(PeerMessage message) => new(Id('a'), message) { History = new(History, 1, 0), Epoch = 0 };
+    }
+
+    [Fact]
+    public void A_host_that_is_no_member_holds_a_new_level_back_until_it_has_the_release()
+    {
+        var (level, ledger) = (new FeatureLevel(Machine: 2, Library: 0), new Ledger());
+        ledger.Apply(new NodeBootstrapped("c", Id('a'), 1, MembersOf("a")));
+        var other = new HostEntry(Id('d'), "d:1");
+        var levels =
+            new FeatureLevels(Id('a'), ledger, level) { Sight = () => ShardSight.Unknown with { Hosts = [other] } };
+        Assert.Equal([other.Node], levels.Behind(level));
+
+        other = other with { Levels = level };
+
+        Assert.Empty(levels.Behind(level));
+    }
+
+    [Fact]
+    public void A_replica_that_has_moved_is_released_after_a_while_and_only_when_that_is_stored()
+    {
+        var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
+        var leftOver = new OwnReplica(NodeStage.Running, MembersOf("abd"), LastIndex: 9, History);
+
+        var unsaved = Rounds(30, set, host, leftOver);
+        Assert.All(unsaved, round => Assert.Empty(round.Released));
+
+        host.Saved(unsaved[^1].Unsaved!);
+        Assert.Equal([0], Rounds(1, set, host, leftOver)[0].Released);
+
+        set.Replicas('b', replica => replica with { Traits = replica.Traits | ReplicaTraits.Unverified });
+        Assert.All(Rounds(30, set, host, leftOver), round => Assert.Empty(round.Released));
+
+        set.Replicas('b', _ => Replica(0));
+        Assert.Equal(10, Rounds(30, set, host, leftOver).FindIndex(round => round.Released.Count > 0));
+    }
+
+    [Fact]
+    public void Nothing_moves_or_is_stored_until_every_host_has_the_same_setting()
+    {
+        var sketch = new SetSketch("abcd", "abc", "abc", "abc");
+        foreach (var other in "abc")
+            sketch.Report(other, report => report with { IsSetPlaced = false });
+        var (set, host) = Start(sketch, 'd');
+        var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
+
+        var beside = Rounds(20, set, host, empty, cluster: "e:1")[^1];
+        Assert.Equal("Waits, because e:1 does not report. Restart it with raft.autopilot.replicas", beside.Summary);
+        Assert.Empty(beside.Plan.Steps);
+        Assert.Null(beside.Unsaved);
+
+        var alone = Rounds(1, set, host, empty)[0];
+        Assert.NotEmpty(alone.Plan.Steps);
+        Assert.NotNull(alone.Unsaved);
+
+        set.Host('b', one => one with { Entry = one.Entry with { Replicas = 5, Version = 2 } });
+        var mixed = Rounds(1, set, host, empty)[0];
+        Assert.Contains("replicas is 5 on b, and 3 on d", mixed.Summary);
+        Assert.Empty(mixed.Plan.Steps);
+    }
+
+    [Fact]
+    public void The_record_is_the_same_in_whatever_order_it_is_heard()
+    {
+        var set = new SetSketch("abc", "abc");
+        var (shard, b) = (set.Entries[0], set.Hosts.ElementAt(1));
+        object[] news =
+        [
+            shard, shard with { Index = 4 }, shard with { Term = 2, Index = 3 }, shard with { Rank = 1 },
+            shard with { History = 8, Rank = 5, Index = 1 }, shard with { History = 8, Rank = 5, Index = 2 },
+            b, b with { Version = 2, Zone = "moved" }, SetRecord.Removed(b, true),
+        ];
+
+        foreach (var random in Enumerable.Range(1, 200).Select(seed => new Random(seed)))
+        {
+            var record = new SetRecord(set.SettingsOf('a'), null, 1);
+            random.Shuffle(news);
+            foreach (var one in news)
+            {
+                if (one is ShardEntry entry)
+                    record.Merge(entry);
+                else
+                    record.Merge((HostEntry)one, isSender: false, _ => true);
+            }
+
+            Assert.Equal(shard with { History = 8, Rank = 5, Index = 2 }, record[0]);
+            Assert.Equal(SetRecord.Removed(b with { Version = 2, Zone = "moved" }, true), Assert.Single(record.Hosts));
+        }
+    }
+
+    private static (SetSketch, PlacementHost) Start(SetSketch set, char self) =>
+        (set, new PlacementHost(set.SettingsOf(self), null, self, TimeSpan.Zero));
+
+    /// <summary>Lets the host hear a, b and c, and decide, once in each second.</summary>
+    private List<PlacementRound> Rounds(
+        int count, SetSketch set, PlacementHost host, OwnReplica each, params string[] cluster) =>
+    [
+        .. Enumerable.Range(0, count).Select(_ =>
+        {
+            var now = TimeSpan.FromSeconds(++_seconds);
+            foreach (var other in "abc")
+                host.Hear(set.ReportOf(other, _seconds), now);
+            return host.Round(new([.. set.Entries.Select(_ => each)], cluster, default, null, 1 << 20, 1 << 20), now);
+        }),
+    ];
+}

@@ -1,0 +1,118 @@
+using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
+using static Raft.Specs.Pure.Operations.SetSketch;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>The rules of the plan that the simulation's seeds do not reach, or cannot tell from slowness.</summary>
+public sealed class PlacementPlanSpecs
+{
+    private static readonly string[] OnThreeHosts = ["abc", "bca", "cab", "abc", "bca", "cab", "abc", "bca"];
+
+    [Fact]
+    public void A_new_host_copies_two_shards_at_once()
+    {
+        var set = new SetSketch("abcd", OnThreeHosts);
+
+        Assert.Equal(2, set.Steps.Count);
+        Assert.All(set.Steps, step => Assert.EndsWith("to d, because d has fewer replicas", step));
+        Assert.Contains(PlacementPlan.Of(set.View).Steps, step => step.IsQueued);
+    }
+
+    [Fact]
+    public void A_repair_comes_before_a_drain_and_that_before_a_better_spread()
+    {
+        var set = new SetSketch("abcdef", "abc", "abc", "abd", "abe").Remove('d').Remove('e')
+            .Host('e', host => host with { Report = null });
+
+        Assert.Collection(
+            PlacementPlan.Of(set.View).Steps.Take(3).Select(step => step.Reason),
+            step => Assert.EndsWith("e is given up", step), step => Assert.EndsWith("d is being drained", step),
+            step => Assert.EndsWith("has fewer replicas", step));
+    }
+
+    [Theory]
+    [InlineData(ShardBytes, ShardBytes, 1)]
+    [InlineData(ShardBytes - 1, long.MaxValue, 0)]
+    [InlineData(long.MaxValue, ShardBytes - 1, 0)]
+    public void A_host_gets_only_what_fits_its_memory_and_its_disk(long memory, long disk, int moves)
+    {
+        var set = new SetSketch("abcd", OnThreeHosts)
+            .Report('d', report => report with { MemoryRoom = memory, DiskRoom = disk });
+
+        Assert.Equal(moves, set.Steps.Count);
+    }
+
+    [Theory]
+    [InlineData((int)ReplicaTraits.Differs, "differs")]
+    [InlineData((int)ReplicaTraits.Unverified, "still checking")]
+    public void No_replica_of_a_shard_moves_while_a_replay_differs_or_is_pending(int trait, string reason)
+    {
+        var set = new SetSketch("abcd", "abc").Remove('c')
+            .Replicas('b', replica => replica with { Traits = replica.Traits | (ReplicaTraits)trait });
+
+        Assert.Empty(set.Steps);
+        Assert.Contains(reason, Assert.Single(PlacementPlan.Of(set.View).Waits).Reason);
+    }
+
+    [Fact]
+    public void A_shard_with_a_member_that_does_not_work_is_not_spread()
+    {
+        var set = new SetSketch("abcd", "abc", "abc", "abc");
+        Assert.NotEmpty(set.Steps);
+
+        set.Replicas('a', replica => replica with { Lead = replica.Lead! with { Unwell = [Id('b')] } });
+
+        Assert.Empty(set.Steps);
+    }
+
+    [Fact]
+    public void A_host_whose_release_cannot_apply_the_log_gets_no_replica()
+    {
+        var set = new SetSketch("abcd", "abc").Remove('c');
+        set.Entries[0] = set.Entries[0] with { Members = set.Entries[0].Members.At(new(Machine: 2, Library: 0)) };
+        Assert.Empty(set.Steps);
+
+        set.Host('d', host => host with { Entry = host.Entry with { Levels = new(Machine: 2, Library: 0) } });
+
+        Assert.Equal(["Moves bank-1 from c to d, because c is being drained"], set.Steps);
+    }
+
+    [Fact]
+    public void A_replica_goes_to_another_zone_and_never_to_a_crowded_one()
+    {
+        Assert.Equal(
+            ["Moves bank-1 from b to d, because b shares its zone with another replica"],
+            new SetSketch("ab c d", "abc").Steps);
+        Assert.DoesNotContain(
+            new SetSketch("ad b c", OnThreeHosts).Steps,
+            step => !step.Contains("from a to d", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_drain_that_cannot_end_is_refused()
+    {
+        Assert.Contains("only 2 others run", DrainCheck.Refusal(new SetSketch("abc", "abc").View, Id('c')));
+        Assert.Null(RefusalWithRoomFor(2));
+        Assert.Contains("No other host can take bank-2", RefusalWithRoomFor(1));
+
+        static string? RefusalWithRoomFor(int shards) => DrainCheck.Refusal(
+            new SetSketch("abcd", "abc", "bca").Report('d', one => one with { DiskRoom = shards * ShardBytes }).View,
+            Id('c'));
+    }
+
+    [Fact]
+    public void The_priorities_that_a_user_has_set_stay()
+    {
+        var set = new SetSketch("abc", "abc", "abc", "abc");
+        Assert.Equal(2, set.Steps.Count(step => step.StartsWith("Prefers", StringComparison.Ordinal)));
+
+        foreach (ref var entry in set.Entries.AsSpan())
+        {
+            var members = entry.Members.Members.Values.Select(one => one with { Priority = 3 * one.Priority });
+            entry = entry with { Members = ClusterConfiguration.Of(members) };
+        }
+
+        Assert.Empty(set.Steps);
+    }
+}

@@ -1,0 +1,61 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Placement;
+using Raft.Specs.Pure.Operations;
+
+namespace Raft.Specs.Simulation.Mutants;
+
+/// <summary>Bugs in the rules of placement.</summary>
+internal static class PlacementMutants
+{
+    public static IEnumerable<Mutant> All => FoundBy(nameof(PlacementSimulationSpecs), ForSeeds)
+        .Concat(FoundBy(nameof(PlacementPlanSpecs), OfThePlan)).Concat(FoundBy(nameof(PlacementHostSpecs), OfAHost));
+
+    private static Mutant[] ForSeeds =>
+    [
+        new("a shard is founded or restored while silent hosts may have it", nameof(HistoryRules),
+            "!host.IsLive && !host.IsRemoved", "!host.IsLive && !host.IsRemoved && host.IsLive"),
+        new("two restores of a shard both get members", nameof(HistoryRules),
+            "host => host != restored", "host => host != host"),
+        new("a needless restore waits for its shard to fail", nameof(HistoryRules),
+            "shard.Replicas[host].Start + 1", "0L"),
+        new("an old majority goes on", nameof(PlacementHost),
+            "&& shard.IsOutdated(replica)", "&& shard.IsOutdated(replica) && false"),
+        new("an old majority starts before it has heard the others", nameof(PlacementHost),
+            "now - startedAt >= settings.StartLimit", "now >= startedAt"),
+        new("a host is dead as soon as it is silent", nameof(HostWatch), ">= settings.DeadServer", ">= TimeSpan.Zero"),
+        new("a silent zone is rebuilt in the others", nameof(HostWatch), "&& zones.Contains(host.Zone) &&", "&&"),
+        new("a host whose release is refused counts as dead", nameof(HostWatch), "&& !host.IsRefused", ""),
+        new("a host without room gets replicas", nameof(HostLoads), "&& HasRoom(shard, node)", ""),
+        new("a shard whose hosts are down is no problem", nameof(PlacementProblems), "isDown &&", "isDown && false &&"),
+        new("a lost disk is not rebuilt", nameof(OwnReplica), "code == ProblemCode.DiskLost", "false"),
+        new("replicas that share a zone stay there", nameof(PlacementPlan), "plan.ForEach(plan.Separate);", ""),
+        new("new hosts stay empty", nameof(PlacementPlan), "plan.Even();", ""),
+    ];
+
+    private static Mutant[] OfThePlan =>
+    [
+        new("a host copies all shards at once", nameof(HostLoads), "<= MostArrivals", "<= 99"),
+        new("a shard moves while its replay differs", nameof(PlacementPlan), "plan.ForEach(plan.Freeze);", ""),
+        new("a shard with a failing member is spread", nameof(PlacementPlan),
+            "shard => SetView.Unwell(shard).Any()", "shard => false"),
+        new("an older release gets a replica", nameof(HostLoads),
+            "&& host.Entry.Levels.Covers(shard.Members.Levels)", ""),
+    ];
+
+    private static Mutant[] OfAHost =>
+    [
+        new("an emptied node votes", nameof(ShardSight), "is AppendEntries or InstallSnapshot", "is not null"),
+        new("an empty node follows an earlier leader", nameof(ShardSight), ">= entry.Term", ">= 0"),
+        new("a successor is activated before all hosts have it", nameof(FeatureLevels),
+            "missing.Machine > 0 ? HostsBehind", "missing.Machine < 0 ? HostsBehind"),
+        new("a replica is erased before its move is stored", nameof(PlacementHost),
+            "IsMember(settings.Node) == false", "IsMember(settings.Node) != true"),
+        new("a replica is erased while a replay is pending", nameof(PlacementHost),
+            "&& set.WhyFrozen(shard) is null", ""),
+        new("shards move beside a host without the setting", nameof(PlacementHost),
+            "!_record.IsPlaced && unheard", "false && unheard"),
+    ];
+
+    private static IEnumerable<Mutant> FoundBy(string specs, Mutant[] mutants) =>
+        mutants.Select(one => one with { Name = $"placement: {one.Name}", IsForSpecs = true, Spec = specs });
+}
