@@ -31,6 +31,10 @@ jobs:
             verb: simulate --journal --operator --seeds 2000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with the restore of a shard
             verb: simulate --shard-restore --seeds 10000 --seed ${{ github.run_number }}00000
+          - name: 2,000 seeds with placement
+            verb: simulate --placement --seeds 2000 --seed ${{ github.run_number }}00000
+          - name: a placed set on six processes
+            verb: measure placement --faults
           - name: mutants
             verb: simulate --mutants
           - name: chaos, three nodes

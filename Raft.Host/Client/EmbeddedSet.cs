@@ -76,8 +76,9 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
     {
         foreach (var root in Roots)
         {
-            if (await client.Ask(root, HttpMethod.Get, $"/sets/{Name}/v1/placement", cancel) is { Ok: true } answer)
-                return answer.Read(SetJson.Bodies.PlacementBody);
+            var answer = await client.Ask(root, HttpMethod.Get, $"/sets/{Name}/v1/placement", cancel);
+            if (answer is { Ok: true } or { Status: System.Net.HttpStatusCode.NotFound })
+                return answer.Ok ? answer.Read(SetJson.Bodies.PlacementBody) : null;
         }
 
         return null;

@@ -63,6 +63,7 @@ internal static class NodeRoutes
             (_, ["v1", "groups"]) => body => EmbeddedGroup.NamesIn(body) is not null,
             (_, ["v1", "sets"]) => Json(SetJson.Bodies.SetsBody),
             (_, ["sets", _, "v1", "status"]) => Json(SetJson.Bodies.SetStatusBody),
+            (_, ["sets", _, "v1", "placement"]) => Json(SetJson.Bodies.PlacementBody),
             (_, ["sets", _, "v1", "members", ..]) => Json(SetJson.Bodies.SetChangeBody),
             (_, ["groups", _, "v1", "restore"]) => Json(SetJson.Bodies.RestoredShardBody),
             (_, ["health", "live"]) => Json(ApiJson.Bodies.HealthBody),

@@ -108,12 +108,13 @@ internal sealed class InspectionApi(AdminSite site)
 
     /// <summary>Waits until the node is as fresh as asked, and takes its backup.</summary>
     /// <exception cref="TimeoutException">It is not, or it makes no progress.</exception>
-    public async Task<Backup> FreshBackup(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
-        site.Node.Group is { Placed: not null, Own.IsElsewhere: true } shard
-            ? await Actors.Placement.ShardBackups.Fetch(shard, freshness.Consistency == ReadConsistency.Stale, cancel)
-        : await site.Node.CatchUp(freshness, timeout, cancel) is { } behind
-            ? throw new TimeoutException(behind)
-            : await TakeBackup(timeout, cancel);
+    public Task<Backup> FreshBackup(Freshness freshness, TimeSpan timeout, CancellationToken cancel) =>
+        Actors.Placement.ShardBackups.Take(
+            site.Node.Group,
+            async () => await site.Node.CatchUp(freshness, timeout, cancel) is { } behind
+                ? throw new TimeoutException(behind)
+                : await TakeBackup(timeout, cancel),
+            freshness.Consistency == ReadConsistency.Stale, cancel);
 
     /// <summary>
     /// A node needs long to write a large state, and the time limit is for progress: while it writes, it reports its

@@ -57,8 +57,8 @@ internal sealed record ShardEntry(int Shard, long Rank, long History, ClusterCon
 /// <summary>What a host stores about its placed set. It has its own persistence id, and is in no ledger.</summary>
 /// <param name="Disk">This host's <see cref="HostEntry.Disk"/>.</param>
 /// <param name="Hosts">All hosts, including this one.</param>
-/// <param name="Shards">All shards that have ever had a leader.</param>
-internal sealed record PlacementStored(long Disk, IReadOnlyList<HostEntry> Hosts, IReadOnlyList<ShardEntry> Shards)
+/// <param name="Entries">All shards that have ever had a leader.</param>
+internal sealed record PlacementStored(long Disk, IReadOnlyList<HostEntry> Hosts, IReadOnlyList<ShardEntry> Entries)
     : RaftEvent;
 
 /// <summary>Sets <see cref="NodeBootstrapped.IsPlaced"/> for a disk from before its set was placed.</summary>
@@ -66,11 +66,11 @@ internal sealed record ReplicaPlaced : RaftEvent;
 
 /// <summary>What a host tells all other hosts of its placed set, at each interval.</summary>
 /// <param name="ClusterId">The id of its cluster.</param>
-/// <param name="Shards">Its number of shards.</param>
+/// <param name="ShardCount">Its number of shards.</param>
 /// <param name="From">Its name.</param>
 /// <param name="Life">A random number of its process.</param>
 /// <param name="Sequence">Counts the reports of that process.</param>
-internal sealed record HostReport(string ClusterId, int Shards, NodeId From, long Life, long Sequence)
+internal sealed record HostReport(string ClusterId, int ShardCount, NodeId From, long Life, long Sequence)
 {
     /// <summary>Whether all hosts have had the setting, so that replicas may have moved.</summary>
     public bool IsSetPlaced { get; init; }

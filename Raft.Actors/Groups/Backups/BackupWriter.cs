@@ -95,11 +95,12 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
         return await InBackground(() => Deliver(file, path, cancel)).ConfigureAwait(false);
     }
 
+    private Task<Backup> Take(RaftGroup node, CancellationToken cancel) =>
+        Placement.ShardBackups.Take(node, () => TakeOwn(node, cancel), mayBeStale: false, cancel);
+
     /// <summary>The barrier keeps a node that is cut off from passing its old state for a new backup.</summary>
-    private async Task<Backup> Take(RaftGroup node, CancellationToken cancel)
+    private async Task<Backup> TakeOwn(RaftGroup node, CancellationToken cancel)
     {
-        if (node.Placed is not null && node.Own.IsOut)
-            return await Placement.ShardBackups.Fetch(node, mayBeStale: false, cancel).ConfigureAwait(false);
         var fresh = new Freshness(ReadConsistency.Linearizable);
         if (await node.Client.CatchUp(fresh, node.Settings.AskTimeout, cancel).ConfigureAwait(false) is { } behind)
             throw new TimeoutException($"{node.Name} is not up to date here: {behind}");

@@ -47,7 +47,7 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
     /// <summary>Names the shards that no survivor has, because no <c>raft recover</c> will.</summary>
     public void ReportOrphans(ParseResult line)
     {
-        var orphans = record.Shards.Where(shard => shard.Members.Voters.IsSubsetOf(lost))
+        var orphans = record.Entries.Where(shard => shard.Members.Voters.IsSubsetOf(lost))
             .Select(shard => new ShardPlace(offline.Plan.Group, shard.Shard, 0)).ToList();
         if (orphans.Count > 0)
             Verb.WriteError(line, $"no host is left of {ShardPlace.Names(orphans)}. Restore that on one host: raft "

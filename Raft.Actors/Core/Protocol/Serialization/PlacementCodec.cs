@@ -64,7 +64,7 @@ internal static class PlacementCodec
     private static void Write(WireWriter to, HostReport report)
     {
         to.Text(1, report.ClusterId);
-        to.Number(2, report.Shards);
+        to.Number(2, report.ShardCount);
         to.Node(3, report.From);
         to.Fixed64(4, report.Life);
         to.Number(5, report.Sequence);
@@ -91,7 +91,7 @@ internal static class PlacementCodec
             switch (from.Field)
             {
                 case 1: report = report with { ClusterId = from.Text() }; break;
-                case 2: report = report with { Shards = from.SmallNumber() }; break;
+                case 2: report = report with { ShardCount = from.SmallNumber() }; break;
                 case 3: report = report with { From = from.Node() }; break;
                 case 4: report = report with { Life = from.Fixed64() }; break;
                 case 5: report = report with { Sequence = from.Number() }; break;
@@ -117,7 +117,7 @@ internal static class PlacementCodec
     {
         to.Fixed64(1, stored.Disk);
         WriteAll(to, 2, stored.Hosts, Write);
-        WriteAll(to, 3, stored.Shards, Write);
+        WriteAll(to, 3, stored.Entries, Write);
     }
 
     private static PlacementStored ReadStored(WireReader from)

@@ -30,8 +30,8 @@ internal sealed class PlacementHost(
     public bool Hear(HostReport report, TimeSpan now)
     {
         var (before, wasLive) = (_record.Current, _watch.IsLive(report.From, now));
-        if (report.ClusterId != settings.ClusterId || report.Shards != settings.Shards || report.From == settings.Node
-            || !_watch.Hear(report, now))
+        if (report.ClusterId != settings.ClusterId || report.ShardCount != settings.Shards
+            || report.From == settings.Node || !_watch.Hear(report, now))
             return false;
         _record.IsPlaced |= report.IsSetPlaced;
         foreach (var entry in report.Entries)
@@ -260,5 +260,5 @@ internal sealed class PlacementHost(
             .Select(host => host.Entry.Address).Concat(own.Cluster).Except([settings.Self.Address]),
     ];
 
-    private ShardEntry? SavedEntryOf(int shard) => _saved?.Shards.FirstOrDefault(entry => entry.Shard == shard);
+    private ShardEntry? SavedEntryOf(int shard) => _saved?.Entries.FirstOrDefault(entry => entry.Shard == shard);
 }

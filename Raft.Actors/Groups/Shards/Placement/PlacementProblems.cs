@@ -66,6 +66,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     {
         if (set.Shards.Where(shard => shard.Leader is null).ToList() is [_, ..] unled)
             return $"a leader of {NamesOf(unled)}";
+        if (set.Shards.Where(shard => !shard.Lead!.IsCommitted).ToList() is [_, ..] changing)
+            return $"a change of the members of {NamesOf(changing)}";
         if (SilentHolders().FirstOrDefault() is { } silent)
             return silent.IsZoneSilent
                 ? $"the zone {silent.Entry.Zone}, of which no host responds"

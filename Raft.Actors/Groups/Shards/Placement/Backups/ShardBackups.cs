@@ -13,17 +13,39 @@ internal static class ShardBackups
     /// <summary>A host that answers no request within this time is left for the next one.</summary>
     public static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(20);
 
-    /// <summary>Asks one voter after the other. The image waits in the data folder, in a file without a name.</summary>
-    /// <param name="shard">This host's node of the shard.</param>
+    /// <summary>
+    /// Takes a group's backup. If a placed shard is not here, or leaves meanwhile, another host gives it.
+    /// </summary>
+    /// <param name="group">This host's node of the group, or null if the caller has none.</param>
+    /// <param name="takeOwn">Takes the backup of that node.</param>
     /// <param name="mayBeStale">Whether a replica will do that has no leader.</param>
     /// <param name="cancel">Cancels the transfer.</param>
     /// <exception cref="TimeoutException">No voter has given one.</exception>
-    public static async Task<Backup> Fetch(RaftGroup shard, bool mayBeStale, CancellationToken cancel)
+    public static async Task<Backup> Take(
+        RaftGroup? group, Func<Task<Backup>> takeOwn, bool mayBeStale, CancellationToken cancel)
+    {
+        List<string> problems = [];
+        try
+        {
+            if (group is not { Placed: not null, Own.IsElsewhere: true })
+                return await takeOwn().ConfigureAwait(false);
+        }
+        catch (Exception failed) when (group?.Placed is not null
+            && failed is TimeoutException or InvalidOperationException)
+        {
+            problems.Add($"{group.Settings.Node}: {failed.Message}");
+        }
+
+        return await Fetch(group, mayBeStale, problems, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks one voter after the other. The image waits in the data folder, in a file without a name.</summary>
+    private static async Task<Backup> Fetch(
+        RaftGroup shard, bool mayBeStale, List<string> problems, CancellationToken cancel)
     {
         var (set, index) = (shard.Placed!, shard.Link.Shard!.Index);
         var request = new FetchBackup(set.Settings.ClusterId, index, 0, 0) { MayBeStale = mayBeStale };
         HashSet<NodeId> tried = [set.Settings.Node];
-        List<string> problems = [];
         // The view is read again for each try, because the shard may have moved. Its leader is the busiest replica.
         while (set.Latest?.View is { } view && view.Shards[index] is var known && known.Members.Voters
             .Where(voter => known.RunsOn(voter) && !tried.Contains(voter)).OrderBy(voter => voter == known.Leader)

@@ -23,7 +23,7 @@ internal sealed class SetRecord
         (_disk, IsPlaced) = (stored?.Disk ?? random, stored is not null);
         foreach (var host in stored?.Hosts ?? [])
             _hosts[host.Node] = host;
-        foreach (var entry in stored?.Shards ?? [])
+        foreach (var entry in stored?.Entries ?? [])
             Merge(entry);
         _current = stored;
     }

@@ -188,12 +188,12 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
 
     private void WarnIfForeign(HostReport report)
     {
-        if ((report.ClusterId != Settings.ClusterId || report.Shards != Settings.Shards)
+        if ((report.ClusterId != Settings.ClusterId || report.ShardCount != Settings.Shards)
             && _throttle.Allows(report.From))
             _log.Warning(
                 "The set {0} ignores {1} at {2}, which has another cluster id or number of shards: {3} and {4}. "
                 + "Correct that host's settings, or its seed nodes", Settings.Set, report.From, Sender.Path.Address,
-                report.ClusterId, report.Shards);
+                report.ClusterId, report.ShardCount);
     }
 
     /// <summary>Something has changed that the next round will show.</summary>

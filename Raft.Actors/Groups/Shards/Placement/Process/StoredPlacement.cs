@@ -49,7 +49,7 @@ internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings,
     public async Task ForgetOthers()
     {
         if (await Read().ConfigureAwait(false) is { Hosts.Count: > 0 } record)
-            await Write(record with { Hosts = [], Shards = [] }).ConfigureAwait(false);
+            await Write(record with { Hosts = [], Entries = [] }).ConfigureAwait(false);
     }
 
     /// <summary>
