@@ -61,7 +61,8 @@ internal static class PlacementApi
         var host = new NodeId(node);
         try
         {
-            if (await placed.SetRemoved(host, wanted is null, timeout, context.RequestAborted) is { } refusal)
+            if (await placed.SetRemoved(host, wanted is null, mayReturn: false, timeout, context.RequestAborted)
+                is { } refusal)
                 await (placed.Latest is { } round && round.View.Find(host) is null
                     ? Problems.NotFound(context, refusal)
                     : Problems.Conflict(context, refusal));

@@ -36,6 +36,11 @@ internal sealed record HostEntry(NodeId Node, string Address)
     /// </summary>
     public long? RemovedDisk { get; init; }
 
+    /// <summary>
+    /// Whether a restore or a recovery has given it up. It then takes itself back when it runs again.
+    /// </summary>
+    public bool MayReturn { get; init; }
+
     /// <summary>Whether it gets no replicas: it is drained while it runs, and given up while it is silent.</summary>
     public bool IsRemoved() => RemovedDisk == Disk;
 }
@@ -124,6 +129,9 @@ internal enum ReplicaTraits
 
     /// <summary>It knows of a replay, a release or a state that differs.</summary>
     Differs = 1 << 6,
+
+    /// <summary>It was restored or recovered, and awaits voters or is the only one.</summary>
+    Unjoined = 1 << 7,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

@@ -51,7 +51,7 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
         (members, autopilot) switch
         {
             ([_, _, ..], { IsPlaced: true }) => throw new InvalidDataException(
-                "a placed shard is restored on one host, and placement adds the others. Name no members"),
+                "a placed shard begins again on one host, and placement adds the others. Name no members"),
             ([_], { Founder: null }) => Awaiting(members, autopilot.Least),
             ([var alone], { Founder: var founder }) when alone.Place != founder => throw new InvalidDataException(
                 $"{alone.Node} would be a cluster of its own. With autopilot, only raft.autopilot.founder ({founder}) "

@@ -24,6 +24,15 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
 
     private TimeSpan Now => group.Link.Health.Age;
 
+    /// <summary>The first shard of a placed set. It moves, so all hosts take part, also those without it.</summary>
+    private Placement.ShardView? Placed => group.Placed?.Latest?.View.Shards[0];
+
+    /// <summary>The nodes that decide who writes; null if this one is not among them.</summary>
+    private ClusterConfiguration? Participants => group.Placed?.Latest?.View is { } set
+        ? ClusterConfiguration.Of(
+            set.Hosts.Where(host => host.IsLive).Select(host => new Member(host.Node, host.Entry.Address)))
+        : group.Own.IsElsewhere ? null : group.Link.Members ?? ClusterConfiguration.Empty;
+
     /// <summary>Starts the actor if the node needs one.</summary>
     public static void StartFor(RaftGroup group)
     {
@@ -58,21 +67,21 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
         }
 
         // A host that is no member hears nothing of the backups.
-        var isMember = !group.Own.IsElsewhere;
-        group.Link.Health.Backups = isMember ? _schedule.Report(Now) : null;
-        group.Link.Health.Report(_schedule, isMember ? [.. _schedule.Symptoms(Now)] : []);
+        var takesPart = Participants is not null;
+        group.Link.Health.Backups = takesPart ? _schedule.Report(Now) : null;
+        group.Link.Health.Report(_schedule, takesPart ? [.. _schedule.Symptoms(Now)] : []);
     }
 
     private void Hear(NodeStatus status)
     {
-        if (status.History == group.KnownStatus().History)
+        if (Placed is not null || status.History == group.KnownStatus().History)
             _schedule.Hear(status.Node, status.Backups);
     }
 
     private void NextRound()
     {
         Timers.StartSingleTimer(nameof(RoundEnded), RoundEnded.Instance, _schedule.Round);
-        var serves = group.Link.Serving.IsReady && !group.Own.IsOut;
+        var serves = Placed?.IsServed ?? (group.Link.Serving.IsReady && !group.Own.IsOut);
         if (serves)
         {
             _schedule.Serves(Now);
@@ -82,11 +91,11 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
         _schedule.CanWrite = serves && _knowsFolder && _writer.Missing().Count == 0;
         var time = group.Time.GetUtcNow();
         if (serves && _knowsFolder
-            && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), group.Link.Role.Now?.Leader))
+            && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), Placed?.Leader ?? group.Link.Role.Now?.Leader))
             _ = Write(time, Self);
 
         _schedule.BeginRound(Now);
-        if (group.Link.Members is not { } members || group.Own.IsElsewhere)
+        if (Participants is not { Members.IsEmpty: false } members)
             return;
         _peers.UpdateMembers(members);
         foreach (var member in members.Members.Keys.Where(one => one != group.Settings.Node))

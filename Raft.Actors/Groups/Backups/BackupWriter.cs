@@ -44,9 +44,11 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
             log.Warning(
                 "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
                 + "and can fill it. Set raft.backup.folder to another volume", Name, path);
-        return Task.FromResult(Folder.LastTime(group.Time.GetUtcNow(), record =>
-            record.History?.Id == group.Link.History?.Id
-            && record.Snapshot.Configuration.Epoch == group.Link.Members?.Epoch));
+        var history = group.Own.Sight?.Entry is { } placed
+            ? (placed.History, placed.Members.Epoch)
+            : (group.Link.History?.Id, group.Link.Members?.Epoch);
+        return Task.FromResult(Folder.LastTime(
+            group.Time.GetUtcNow(), record => (record.History?.Id, record.Snapshot.Configuration.Epoch) == history));
     });
 
     /// <summary>Returns null when the backup is stored, or else the reason why it is not.</summary>

@@ -94,6 +94,10 @@ internal sealed class NodeHealth(TimeProvider time)
     /// <summary>Called by the node after a turn.</summary>
     public void Show(NodeStatus status) => _shown = new(status, time.GetTimestamp());
 
+    /// <summary>The symptoms of placement, and of the work beside the node. An empty node has those too.</summary>
+    public IEnumerable<Symptom> BesideNode =>
+        Volatile.Read(ref _reported).Values.SelectMany(some => some).Concat(Placement);
+
     /// <summary>Replaces the symptoms of some work beside the node, such as a leader's service.</summary>
     public void Report(object source, Symptom[] symptoms) => ImmutableInterlocked.Update(
         ref _reported, all => symptoms.Length == 0 ? all.Remove(source) : all.SetItem(source, symptoms));
@@ -124,10 +128,8 @@ internal sealed class NodeHealth(TimeProvider time)
             yield return effects;
         if (Driver.SlowDisk.SymptomOf(node, Disk.WriteDelay) is { } slow)
             yield return slow;
-        foreach (var reported in Volatile.Read(ref _reported).Values.SelectMany(symptoms => symptoms))
+        foreach (var reported in BesideNode)
             yield return reported;
-        foreach (var placed in Placement)
-            yield return placed;
         if (cannotServe && ServedBy is { } other)
             yield return new(ProblemCode.FailedOver, node, $"The requests of this process go through {other}.");
         var now = time.GetUtcNow();

@@ -131,6 +131,11 @@ internal sealed class StateFeed(TimeProvider time)
         private bool _needsState = true;
         private long _least = feed._now.Index;  // the lowest position of the next converted state
 
+        /// <summary>Whether <see cref="EndIf"/> has ended this reader, while its feed goes on.</summary>
+        public bool WasEnded { get; private set; }
+
+        private bool HasEnded => feed._hasEnded || WasEnded;
+
         /// <summary>Waits for the next change. Returns null if the feed has ended.</summary>
         public async ValueTask<RaftChange<TState>?> Next<TState>(CancellationToken cancel)
         {
@@ -143,9 +148,9 @@ internal sealed class StateFeed(TimeProvider time)
                 lock (feed._gate)
                 {
                     conversion = feed.ConversionFor(machine);
-                    if (!feed._hasEnded && conversion?.Delays(_least) == true)
+                    if (!HasEnded && conversion?.Delays(_least) == true)
                         more = TakeNap();
-                    else if ((change = Take(isWhole: conversion is not null)) is null && !feed._hasEnded)
+                    else if ((change = Take(isWhole: conversion is not null)) is null && !HasEnded)
                         more = (_more = feed._time.NewSource<bool>()).Task;
                 }
 
@@ -169,6 +174,15 @@ internal sealed class StateFeed(TimeProvider time)
                 if (feed._readers.Length == 0)
                     feed._conversions.Clear();
             }
+        }
+
+        public void EndIf(bool ends)
+        {
+            if (!ends)
+                return;
+            lock (feed._gate)
+                WasEnded = true;
+            Wake();
         }
 
         public void Wake() => Interlocked.Exchange(ref _more, null)?.SetResult(true);

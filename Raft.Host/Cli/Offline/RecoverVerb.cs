@@ -144,7 +144,7 @@ internal sealed class RecoverVerb : Verb
     private (NewMembers, Numbering) Next(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named, Ledger data)
     {
         var expected = plan.VotersOf(isShard: data.Bootstrap?.IsPlaced == true);
-        var members = named is not null ? new NewMembers(named)
+        var members = named is not null ? NewMembers.Named(named, expected is { IsPlaced: true } ? expected : null)
             : NewMembers.Of(plan.Raft, expected, data.Configuration, line.GetValue(_alone)).AsLearners();
         var numbering = _numbering.Of(line, plan);
         _numbering.RefuseClock(line, numbering.ClockProblem(data.Configuration, DateTimeOffset.UtcNow));

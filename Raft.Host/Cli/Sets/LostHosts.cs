@@ -37,6 +37,8 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
                 $"--without {without}: the other hosts of {set} are {string.Join(", ", others)}");
     }
 
+    public bool Has(string node) => lost.Contains(new NodeId(node));
+
     /// <summary>Whether these members can elect a leader without the lost hosts.</summary>
     public bool LeaveMajority(ClusterConfiguration members) => new[] { members.Voters, members.Outgoing }
         .All(voters => voters.IsEmpty || 2 * voters.Except(lost).Count > voters.Count);

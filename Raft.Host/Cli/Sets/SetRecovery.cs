@@ -74,7 +74,6 @@ internal sealed class SetRecovery(
             typed = isSure ? null : Confirm(count);
             chosen.IntersectWith(typed ?? chosen);
             await Recover(all.FindAll(shard => shard.Next is not null && chosen.Contains(shard.Place.Index)), note);
-            await (Lost?.GiveUp() ?? Task.CompletedTask);
             OfflineOptions.AfterRecovery(line, Plan, members);
         }
 
@@ -82,6 +81,7 @@ internal sealed class SetRecovery(
         // Other hosts recover the shards that they have.
         if (Lost is not null)
         {
+            await Lost.GiveUp();
             Lost.ReportOrphans(line);
             chosen.RemoveWhere(index => all[index].State is Intact or Elsewhere or Removed);
         }
@@ -149,9 +149,11 @@ internal sealed class SetRecovery(
         Entries that only the other nodes have are lost, also committed ones.
         Never do this for a shard while a majority of its voters can start again.
         Never start one of these nodes again with its old data: {string.Join(
-            ", ", shards.SelectMany(shard => shard.Members).Distinct().Where(node => node != Plan.Name))}.
+            ", ", shards.SelectMany(shard => shard.Members).Distinct().Where(IsLost))}.
         The new members: {OfflineOptions.Describe(members)}.
         """));
+
+    private bool IsLost(string node) => Lost?.Has(node) ?? node != Plan.Name;
 
     /// <summary>The shards that the operator has typed, or null for all that were offered.</summary>
     private HashSet<int>? Confirm(int count) =>

@@ -161,6 +161,7 @@ internal static class PlacementCodec
         to.Number(10, host.IsRefused ? 1 : 0);
         to.Number(11, host.RemovalVersion);
         to.NumberOrNull(12, host.RemovedDisk);
+        to.Number(13, host.MayReturn ? 1 : 0);
     }
 
     private static HostEntry ReadHost(WireReader from)
@@ -183,6 +184,7 @@ internal static class PlacementCodec
                 case 10: host = host with { IsRefused = from.Flag() }; break;
                 case 11: host = host with { RemovalVersion = from.Number() }; break;
                 case 12: host = host with { RemovedDisk = from.Number() }; break;
+                case 13: host = host with { MayReturn = from.Flag() }; break;
                 default: from.Skip(); break;
             }
         }

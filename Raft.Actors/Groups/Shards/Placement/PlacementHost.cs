@@ -55,13 +55,16 @@ internal sealed class PlacementHost(
     /// <param name="set">The view of the latest round.</param>
     /// <param name="node">The host.</param>
     /// <param name="isRemoved">Whether it is to have no replicas.</param>
-    public string? SetRemoved(SetView set, NodeId node, bool isRemoved)
+    /// <param name="mayReturn">See <see cref="HostEntry.MayReturn"/>.</param>
+    public string? SetRemoved(SetView set, NodeId node, bool isRemoved, bool mayReturn = false)
     {
         if (set.Find(node) is not { } host)
             return $"{settings.Set} has no host {node}. A host adds itself when it joins the Akka.Cluster.";
+        if (isRemoved && host.Entry.Version == 0 && set.Cluster.Contains(host.Entry.Address))
+            return $"{node} runs, but does not report. Restart it with raft.autopilot.replicas, or stop it.";
         if (isRemoved && host is { IsLive: true, IsRemoved: false } && DrainCheck.Refusal(set, node) is { } impossible)
             return impossible;
-        _record.SetRemoved(host.Entry, isRemoved);
+        _record.SetRemoved(host.Entry, isRemoved, mayReturn);
         return null;
     }
 
@@ -202,10 +205,10 @@ internal sealed class PlacementHost(
             return $"raft.autopilot.replicas is {other.Entry.Replicas} on {other.Node}, and {own.Replicas} on "
                 + $"{own.Node}. Give all hosts the same";
         // Their leaders would add every host to every shard again.
-        var unheard = counted.Where(host => host.Entry.Version == 0).Select(host => host.Node.Value)
-            .Concat(set.Unnamed);
+        var unheard = set.Hosts.Where(host => host is { Entry.Version: 0, IsRemoved: false })
+            .Select(host => host.Node.Value).Concat(set.Unnamed);
         return !_record.IsPlaced && unheard.FirstOrDefault() is { } old
-            ? $"{old} does not report. Restart it with raft.autopilot.replicas"
+            ? $"{old} does not report. Restart it with raft.autopilot.replicas, or remove it if it is gone"
             : null;
     }
 
@@ -231,10 +234,15 @@ internal sealed class PlacementHost(
     /// A host that was given up has other shards too, so an operator will start it again. Its replicas wait until it
     /// has heard whether their histories still count, or they could acknowledge writes that nobody will read.
     /// </summary>
-    private bool MayStart(SetView set, ShardView shard, HostFacts own, TimeSpan now) => !IsOutdated(shard)
-        && (own.Replicas[shard.Index].LastIndex == 0 || shard.Leader is not null
-            || set.Hosts.All(host => host.IsLive || host.IsRemoved || host.Entry.Version == 0)
+    private bool MayStart(SetView set, ShardView shard, HostFacts own, TimeSpan now)
+    {
+        var replica = own.Replicas[shard.Index];
+        // A folder that a restore has made knows no hosts, until Akka.Cluster names them.
+        var hasHeardAll = set.Hosts.All(host => host.IsLive || host.IsRemoved || host.Entry.Version == 0)
+            && (!replica.IsUnjoined || _record.IsPlaced || (own.Cluster.Count > 0 && set.Unnamed.Count == 0));
+        return !IsOutdated(shard) && (replica.LastIndex == 0 || shard.Leader is not null || hasHeardAll
             || now - startedAt >= settings.StartLimit);
+    }
 
     private List<int> Released(SetView set, HostFacts own, bool mayChange, TimeSpan now)
     {
@@ -253,9 +261,10 @@ internal sealed class PlacementHost(
         ];
     }
 
+    /// <summary>A host that only a log names gets nothing, because this may be a drill with a copied folder.</summary>
     private List<string> ReceiversOf(SetView set, HostFacts own) =>
     [
-        .. set.Hosts.Where(host => !host.IsGone
+        .. set.Hosts.Where(host => host.Entry.Version > 0).Where(host => !host.IsGone
                 || (_sequence % RoundsForDead == 0 && (!host.IsRemoved || set.HeldBy(host.Node).Any())))
             .Select(host => host.Entry.Address).Concat(own.Cluster).Except([settings.Self.Address]),
     ];

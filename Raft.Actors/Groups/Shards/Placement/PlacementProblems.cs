@@ -126,11 +126,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                     Advice = "It may have writes that the shard lacks, and keeps them. To use the host again, "
                         + setAside,
                 };
-            else if (!shard.IsCurrent(replica) && !replica.Has(ReplicaTraits.AwaitsVoters | ReplicaTraits.Starting))
-                yield return new(ProblemCode.OtherHistory, host, $"{host} has a replica {NodeStatus.OfOtherHistory}")
-                {
-                    Advice = Remedies.ChooseHistory,
-                };
+            else if (!shard.IsCurrent(replica) && !replica.Has(ReplicaTraits.Unjoined | ReplicaTraits.Starting))
+                yield return new(ProblemCode.OtherHistory, host, $"{host} has a replica {NodeStatus.OfOtherHistory}");
             else if (shard.Entry is not null && !shard.Members.IsMember(host)
                 && replica.Has(ReplicaTraits.Stopped | ReplicaTraits.Differs) && replica.Has(ReplicaTraits.HasData))
                 yield return new(

@@ -26,7 +26,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     {
         // A placed set accepts a restored shard only when no host is left that could have another history.
         foreach (var host in shard.Placed is null ? [] : without)
-            await ((Task)shard.Placed!.SetRemoved(host, true, timeout))
+            await ((Task)shard.Placed!.SetRemoved(host, isRemoved: true, mayReturn: true, timeout))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await DriverOf(backup).Run(plan, timeout).ConfigureAwait(false);
     }

@@ -28,7 +28,7 @@ internal sealed record ClientRoute(Func<object, RaftClient> For, Func<RaftClient
 /// <param name="json">The options of the machine, for a process without a node.</param>
 internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout, JsonSerializerOptions? json)
 {
-    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LateFeedLife = TimeSpan.FromSeconds(1), MoveCheck = TimeSpan.FromSeconds(1);
 
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -116,9 +116,13 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         if (!await CatchUp(client, late?.Token ?? feed.Ending, cancel).ConfigureAwait(false))
             yield break;
         using var reader = feed.Open(Machine);
+        // A replica that has moved gets no more entries, and may run for long before it is erased.
+        using var watch = link.Sight is { } sight
+            ? client.Time.CreateTimer(_ => reader.EndIf(sight().IsElsewhere), null, MoveCheck, MoveCheck)
+            : null;
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
             yield return change;
-        if (link.IsReleased)
+        if (link.IsReleased || reader.WasEnded)
             throw Moved(client.Group);
         if (late is not null)
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);

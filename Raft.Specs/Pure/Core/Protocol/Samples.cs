@@ -356,6 +356,7 @@ internal sealed class Samples(int seed)
         IsRefused = Coin(),
         RemovalVersion = Number(),
         RemovedDisk = Coin() ? Number() : null,
+        MayReturn = Coin(),
     };
 
     private ShardEntry Shard() =>

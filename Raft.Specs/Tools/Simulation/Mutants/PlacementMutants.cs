@@ -18,6 +18,8 @@ internal static class PlacementMutants
             "host => host != restored", "host => host != host"),
         new("a needless restore waits for its shard to fail", nameof(HistoryRules),
             "shard.Replicas[host].Start + 1", "0L"),
+        new("a shard that is restored to serve alone replaces the real one", nameof(OwnReplica),
+            "Members.Voters.Count == 1", "Members.Voters.Count < 0"),
         new("an old majority goes on", nameof(PlacementHost),
             "&& shard.IsOutdated(replica)", "&& shard.IsOutdated(replica) && false"),
         new("an old majority starts before it has heard the others", nameof(PlacementHost),

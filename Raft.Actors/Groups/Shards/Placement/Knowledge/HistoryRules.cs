@@ -25,7 +25,7 @@ internal static class HistoryRules
         };
         if (known is { History: not 0 } && shard.Replicas[self].IsOf(known))
             return entry with { Rank = Math.Max(known.Rank, RankOverRivals(set, shard)) };
-        if (own.Members.AwaitedVoters > 0 && (!hasJoined || WhyNotYet(set, shard, self) is not null))
+        if (own.IsUnjoined && (!hasJoined || WhyNotYet(set, shard, self) is not null))
             return null;
         return known is { History: 0 } ? entry with { Rank = Math.Max(entry.Rank, known.Rank) }
             : shard.IsOutdated(shard.Replicas[self]) ? null
@@ -39,7 +39,7 @@ internal static class HistoryRules
     /// <summary>The hosts with a restored or recovered replica that is not in the record, and has not lost.</summary>
     public static IEnumerable<NodeId> Candidates(ShardView shard) =>
         from held in shard.Replicas
-        where held.Value.Has(ReplicaTraits.AwaitsVoters) && !shard.IsOutdated(held.Value)
+        where held.Value.Has(ReplicaTraits.Unjoined) && !shard.IsOutdated(held.Value)
             && !(shard.Entry is { } entry && held.Value.History == entry.History && held.Value.IsOf(entry))
         orderby held.Key
         select held.Key;
@@ -50,8 +50,9 @@ internal static class HistoryRules
         if (WhoMayHaveIt(set, shard) is { } unknown)
             return unknown;
         if (Candidates(shard).Where(host => host != restored).ToList() is [var rival, ..])
-            return $"{rival} has restored or recovered it too. Keep one, and set the other aside: raft remove {rival} "
-                + $"--group {set.NameOf(shard)}";
+            return $"{rival} has restored or recovered it too. Keep the one with the later data, as that command "
+                + $"has listed it, and set the other aside, for example: raft remove {rival} --group "
+                + set.NameOf(shard);
         if (OtherMajority(set, shard, restored) is [_, ..] majority)
             return $"{string.Join(", ", majority)} are a majority of its earlier history, which goes on";
         var needed = Quorum.Majority(set.Settings.Replicas);
@@ -113,7 +114,9 @@ internal static class HistoryRules
 
     private static List<NodeId> OtherMajority(SetView set, ShardView shard, NodeId restored)
     {
+        var own = shard.Replicas[restored];
         var others = shard.Replicas.Where(held => held.Key != restored && held.Value.Has(ReplicaTraits.HasData)
+            && (held.Value.History, held.Value.Epoch) != (own.History, own.Epoch)
             && !held.Value.Has(ReplicaTraits.Stopped) && !shard.IsOutdated(held.Value)).ToList();
         var isKnown = shard.Entry is { History: not 0 };
         var voters = others.Select(held => held.Key).Where(host => !isKnown || shard.Members.IsVoter(host)).ToList();

@@ -41,6 +41,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
     /// <summary>The position at which a restore or a recovery began its history, or 0.</summary>
     public long Start => Math.Max(Members.Base.Position, Members.Base.Jump);
 
+    /// <inheritdoc cref="ReplicaTraits.Unjoined"/>
+    public bool IsUnjoined => Members.AwaitedVoters > 0 || (Start > 0 && Members.Voters.Count == 1);
+
     public static OwnReplica Of(ReplicaFacts facts) =>
         new(NodeStage.Running, facts.Status.Configuration, facts.Status.LastIndex, facts.History) { Facts = facts };
 
@@ -58,6 +61,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(LastIndex > 0, ReplicaTraits.HasData)
             | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
+            | If(IsUnjoined, ReplicaTraits.Unjoined)
             | If(isStarting || Facts?.IsUnverified == true, ReplicaTraits.Unverified)
             | If(differs || Stage == NodeStage.Refused, ReplicaTraits.Differs);
         return new(shard, traits, History, LastIndex > 0 ? Members.Epoch : null, Start)

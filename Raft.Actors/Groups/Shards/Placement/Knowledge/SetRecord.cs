@@ -47,6 +47,8 @@ internal sealed class SetRecord
         own = own with { Disk = _disk };
         if (known is null || !HaveSameDescription(known, own))
             Set(WithRemovalOf(known, own with { Version = (known?.Version ?? 0) + 1 }));
+        if (known is { MayReturn: true })
+            Set(Removed(_hosts[own.Node], isRemoved: false));
     }
 
     /// <summary>Takes a host from a report.</summary>
@@ -65,8 +67,8 @@ internal sealed class SetRecord
         // A new data folder counts its versions from the beginning. The host then describes itself again.
         var isNewer = heard.Version > known.Version
             || (heard.Node == _settings.Node && heard.Version == known.Version && !HaveSameDescription(known, heard));
-        var hasNewerRemoval = (heard.RemovalVersion, heard.RemovedDisk).CompareTo(
-            (known.RemovalVersion, known.RemovedDisk)) > 0;
+        var hasNewerRemoval = (heard.RemovalVersion, heard.RemovedDisk, !heard.MayReturn).CompareTo(
+            (known.RemovalVersion, known.RemovedDisk, !known.MayReturn)) > 0;
         if (isNewer || hasNewerRemoval)
             Set(WithRemovalOf(hasNewerRemoval ? heard : known, isNewer ? heard : known));
     }
@@ -82,16 +84,20 @@ internal sealed class SetRecord
     }
 
     /// <summary>Carries out <c>raft remove</c> or <c>raft add</c>.</summary>
-    public void SetRemoved(HostEntry host, bool isRemoved)
+    public void SetRemoved(HostEntry host, bool isRemoved, bool mayReturn)
     {
         host = _hosts.GetValueOrDefault(host.Node, host);
-        if (host.IsRemoved() != isRemoved)
-            Set(Removed(host, isRemoved));
+        if (host.IsRemoved() != isRemoved || (host.MayReturn && !mayReturn))
+            Set(Removed(host, isRemoved, mayReturn));
     }
 
     /// <summary>A host with the next version of its removal.</summary>
-    public static HostEntry Removed(HostEntry host, bool isRemoved) =>
-        host with { RemovalVersion = host.RemovalVersion + 1, RemovedDisk = isRemoved ? host.Disk : null };
+    public static HostEntry Removed(HostEntry host, bool isRemoved, bool mayReturn = false) => host with
+    {
+        RemovalVersion = host.RemovalVersion + 1,
+        RemovedDisk = isRemoved ? host.Disk : null,
+        MayReturn = mayReturn,
+    };
 
     private static ShardEntry Later(ShardEntry known, ShardEntry heard)
     {
@@ -108,8 +114,12 @@ internal sealed class SetRecord
             == (other.Address, other.Zone, other.Replicas, other.Disk, other.Levels, other.IsRefused)
         && (one.Classes ?? []).SequenceEqual(other.Classes ?? []);
 
-    private static HostEntry WithRemovalOf(HostEntry? removal, HostEntry host) =>
-        host with { RemovalVersion = removal?.RemovalVersion ?? 0, RemovedDisk = removal?.RemovedDisk };
+    private static HostEntry WithRemovalOf(HostEntry? removal, HostEntry host) => host with
+    {
+        RemovalVersion = removal?.RemovalVersion ?? 0,
+        RemovedDisk = removal?.RemovedDisk,
+        MayReturn = removal?.MayReturn == true,
+    };
 
     private bool Holds(NodeId host) => _shards.Any(entry => entry?.Members.IsMember(host) == true);
 

@@ -76,7 +76,7 @@ internal sealed class SetView
     /// <param name="cluster">The addresses of the members of Akka.Cluster with the set's role.</param>
     public SetView(
         PlacementSettings settings, IReadOnlyList<HostView> hosts, Func<int, ShardEntry?> entryOf,
-        IEnumerable<string> cluster)
+        IReadOnlyList<string> cluster)
     {
         (Settings, Hosts, _hosts) = (settings, hosts, hosts.ToDictionary(host => host.Node));
         var replicas = hosts.SelectMany(host => (host.Report?.Replicas ?? []).Select(one => (host.Node, one)))
@@ -86,6 +86,7 @@ internal sealed class SetView
             .. Enumerable.Range(0, settings.Shards).Select(shard => new ShardView(
                 shard, entryOf(shard), replicas[shard].DistinctBy(held => held.Node).ToDictionary())),
         ];
+        Cluster = cluster;
         Unnamed = [.. cluster.Except(hosts.Select(host => host.Entry.Address)).Order(StringComparer.Ordinal)];
     }
 
@@ -94,6 +95,9 @@ internal sealed class SetView
     public IReadOnlyList<HostView> Hosts { get; }
 
     public IReadOnlyList<ShardView> Shards { get; }
+
+    /// <inheritdoc cref="HostFacts.Cluster"/>
+    public IReadOnlyList<string> Cluster { get; }
 
     /// <summary>The addresses of the members of Akka.Cluster that have never reported.</summary>
     public IReadOnlyList<string> Unnamed { get; }

@@ -80,6 +80,10 @@ internal sealed class HostLoads
         && (!shard.Replicas.TryGetValue(host.Node, out var replica)
             || (shard.RunsOn(host.Node) && !replica.Has(ReplicaTraits.Differs)));
 
+    /// <summary>The same, or its node is only starting, as after each move.</summary>
+    public static bool MayBeFit(ShardView shard, HostView host) =>
+        shard.Replicas.GetValueOrDefault(host.Node)?.Has(ReplicaTraits.Starting) == true || IsFit(shard, host);
+
     private int Arrives(ShardView shard, NodeId host)
     {
         var load = _loads[host];

@@ -209,9 +209,7 @@ internal sealed class PlacementPlan
     /// <summary>Whether a learner can still become a voter. A host that only restarts can.</summary>
     private bool IsUsable(ShardView shard, NodeId learner) =>
         _set[learner] is { IsRemoved: false } host && !shard.Lead!.Silent.Contains(learner)
-        && !shard.Lead.Emptied.Contains(learner)
-        && (shard.Replicas.GetValueOrDefault(learner)?.Has(ReplicaTraits.Starting) == true
-            || HostLoads.IsFit(shard, host));
+        && !shard.Lead.Emptied.Contains(learner) && HostLoads.MayBeFit(shard, host);
 
     /// <summary>Gives a shard another voter in place of one, or in addition. A surplus voter just leaves.</summary>
     private bool Replace(ShardView shard, NodeId? leaving, string why, ProblemCode otherwise)
@@ -223,13 +221,16 @@ internal sealed class PlacementPlan
         var others = _set.Hosts.Where(host => host is { IsLive: true, IsRemoved: false }
             && !shard.Members.IsVoter(host.Node)).ToList();
         _waits.Add(
-            others.Find(host => !host.Report!.IsSteady) is { } starting
+            others.Find(IsStarting) is { } starting
                 ? new(shard.Index, $"{why}, and {starting.Node} has just started")
             : others.Count == 0 ? new(shard.Index, $"{why}, and there is no other host", otherwise)
             : others.Exists(host => HostLoads.IsFit(shard, host))
                 ? new(shard.Index, $"{why}, and no other host has room for it in memory and on its disk", otherwise)
             : new(shard.Index, $"{why}, and the other hosts have an older release, or keep a stopped copy", otherwise));
         return true;
+
+        bool IsStarting(HostView host) =>
+            !host.Report!.IsSteady || (HostLoads.MayBeFit(shard, host) && !HostLoads.IsFit(shard, host));
     }
 
     private bool Move(ShardView shard, NodeId? from, NodeId? to, string why)

@@ -97,9 +97,10 @@ internal sealed class PlacedSet
     /// </summary>
     /// <returns>Why it is refused and what to do, as sentences; or null.</returns>
     /// <exception cref="TimeoutException">It is not stored yet, and may still take effect.</exception>
-    public Task<string?> SetRemoved(NodeId host, bool isRemoved, TimeSpan timeout, CancellationToken cancel = default)
+    public Task<string?> SetRemoved(
+        NodeId host, bool isRemoved, bool mayReturn, TimeSpan timeout, CancellationToken cancel = default)
     {
-        var request = new PlacementActor.Removal(host, isRemoved, _time.NewSource<string?>());
+        var request = new PlacementActor.Removal(host, isRemoved, mayReturn, _time.NewSource<string?>());
         _actor.Tell(request, ActorRefs.NoSender);
         return request.Done.Task.WaitAsync(timeout, _time, cancel);
     }

@@ -155,7 +155,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
     {
         if (_set.Latest is not { } round)
             removal.Done.TrySetResult("This host is still starting. Try again.");
-        else if (_host!.SetRemoved(round.View, removal.Host, removal.IsRemoved) is { } refusal)
+        else if (_host!.SetRemoved(round.View, removal.Host, removal.IsRemoved, removal.MayReturn) is { } refusal)
             removal.Done.TrySetResult(refusal);
         else
         {
@@ -203,7 +203,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
     }
 
     /// <summary>See <see cref="PlacedSet.SetRemoved"/>.</summary>
-    public sealed record Removal(NodeId Host, bool IsRemoved, TaskCompletionSource<string?> Done)
+    public sealed record Removal(NodeId Host, bool IsRemoved, bool MayReturn, TaskCompletionSource<string?> Done)
         : INoSerializationVerificationNeeded;
 
     private sealed record Due : INoSerializationVerificationNeeded

@@ -34,11 +34,13 @@ internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings,
             await _records.DeleteEvents(highest).ConfigureAwait(false);
     }
 
-    /// <summary>Gives up hosts, as <c>raft remove</c> would on a running one.</summary>
+    /// <summary>Gives up hosts, until they run again.</summary>
     public async Task GiveUp(IReadOnlyCollection<NodeId> hosts)
     {
         var record = await Read().ConfigureAwait(false) ?? throw new InvalidDataException($"{set} is not placed");
-        var changed = record.Hosts.Select(host => hosts.Contains(host.Node) ? SetRecord.Removed(host, true) : host);
+        var changed = record.Hosts.Select(host => hosts.Contains(host.Node) && !host.IsRemoved()
+            ? SetRecord.Removed(host, isRemoved: true, mayReturn: true)
+            : host);
         await Write(record with { Hosts = [.. changed] }).ConfigureAwait(false);
     }
 

@@ -34,6 +34,22 @@ public sealed class PlacedDisasterSpecs
     }
 
     [Fact]
+    public async Task A_host_without_any_replica_writes_the_scheduled_backups()
+    {
+        await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);
+        await bank.Deposit(5);
+        await bank.Online(0, "remove", "n3");
+        await bank.Stop(3);
+        var folder = Directory.CreateDirectory(Path.Combine(bank.Shop.Folder, "backups"));
+        (bank.Settings["backup:every"], bank.Settings["backup:folder"]) = ("10s", folder.FullName.WithSlashes());
+
+        await bank.Start(3);
+
+        await Wait.Until("there is a backup", () => folder.GetFiles("*.raft").Length > 0);
+        Assert.Contains("4 shards", (await Cli.Run("verify", folder.GetFiles("*.raft")[0].FullName)).Output);
+    }
+
+    [Fact]
     public async Task The_survivors_recover_what_has_lost_its_majority_and_the_old_one_stops_when_it_returns()
     {
         await using var bank = await new PlacedHosts(size: 5).Found(0, 1, 2, 3, 4);

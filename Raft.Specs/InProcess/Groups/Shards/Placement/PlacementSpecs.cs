@@ -70,9 +70,12 @@ public sealed class PlacementSpecs
             Services = services => services.AddSingleton(led).AddRaftLeaderService<Reader>("bank"),
         };
         await bank.Found(0, 1, 2);
+        var open = FeedOf(bank.ShardsOf(0).Groups[0], default).CountAsync().AsTask();
         await bank.Start(3);
         await bank.Online(0, "remove", "n0");
         await bank.Settled();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => open.WaitAsync(Wait.Limit));
 
         await Wait.Until("the service runs for each shard, and none on the drained host", () =>
             led.Keys.Where(shard => shard.Settings.Node.Value != "n0").DistinctBy(shard => shard.Name).Count() == 4

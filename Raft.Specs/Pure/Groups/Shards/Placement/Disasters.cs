@@ -64,7 +64,7 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         var voters = checks.MembersOf(shard).Voters.Select(voter => world[voter]).ToList();
         var wrong = world.Pick(checks.Usable.Except(voters));
         wrong.Shutdown();
-        command.Restore(wrong, shard, backups[shard]);
+        command.Restore(wrong, shard, backups[shard], servesAlone: world.Happens(0.5));
         wrong.Boot();
         world.Await(
             "the copy to stop", () => wrong.Replicas[shard].Describe().Stage == NodeStage.Stopped ? null : "runs");
@@ -156,10 +156,10 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
     private void Finish(IEnumerable<int> shards, List<int> omitted, byte[][] backups)
     {
         world.Run(Site.Ms(5000));
+        omitted.ForEach(shard => checks.CheckIsReported(shard, ProblemCode.ShardMissing));
         foreach (var shard in omitted)
         {
             world.Events.Add("A shard is left out");
-            checks.CheckIsReported(shard, ProblemCode.ShardMissing);
             if (command.Bootstrap() is null || command.Bootstrap("bank") is null)
                 throw new CheckFailed($"an order that does not name shard {shard + 1} founds it again");
             if (world.Hosts[0].IsUp && world.Happens(0.5))

@@ -65,6 +65,8 @@ internal sealed class PlacedOperator(PlacedWorld world, PlacedChecks checks)
     {
         world.Say($"raft {(isRemoved ? "remove" : "add")} {host.Id}");
         string? refusal = null;
+        world.Await("its silence", () => host.IsUp || world.Running.All(
+            one => one.Latest?.View.Find(host.Id)?.IsLive != true) ? null : "its last report still counts");
         world.Await($"the change of {host.Id}", () =>
         {
             if (world.Running.All(one => one.Latest?.View.Find(host.Id)?.IsRemoved == isRemoved))
@@ -86,13 +88,14 @@ internal sealed class PlacedOperator(PlacedWorld world, PlacedChecks checks)
     }
 
     /// <summary><c>raft restore</c> of one shard, on a stopped host.</summary>
-    public void Restore(PlacedProcess host, int shard, byte[] file)
+    public void Restore(PlacedProcess host, int shard, byte[] file, bool servesAlone = false)
     {
         world.Say($"raft restore of shard {shard + 1} on {host.Id}");
         var server = host.Replicas[shard].Server;
         host.Replicas[shard].Wipe();
         using var backup = Actors.Client.Backup.Open(new MemoryStream(file));
-        new Runbook(world.Sites[shard]).Restore(server, backup, Alone(server), Now);
+        new Runbook(world.Sites[shard])
+            .Restore(server, backup, servesAlone ? new([server.Member]) : Alone(server), Now);
     }
 
     /// <summary><c>raft recover</c> of one shard, on a stopped host.</summary>

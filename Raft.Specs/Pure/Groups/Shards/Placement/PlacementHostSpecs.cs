@@ -71,7 +71,7 @@ public sealed class PlacementHostSpecs
         var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
 
         var beside = Rounds(20, set, host, empty, cluster: "e:1")[^1];
-        Assert.Equal("Waits, because e:1 does not report. Restart it with raft.autopilot.replicas", beside.Summary);
+        Assert.StartsWith("Waits, because e:1 does not report. Restart it with raft.autopilot.", beside.Summary);
         Assert.Empty(beside.Plan.Steps);
         Assert.Null(beside.Unsaved);
 
@@ -83,6 +83,32 @@ public sealed class PlacementHostSpecs
         var mixed = Rounds(1, set, host, empty)[0];
         Assert.Contains("replicas is 5 on b, and 3 on d", mixed.Summary);
         Assert.Empty(mixed.Plan.Steps);
+    }
+
+    [Fact]
+    public void A_member_that_runs_without_the_setting_holds_placement_back_for_good()
+    {
+        var sketch = new SetSketch("abcd", "abce");
+        foreach (var other in "abc")
+            sketch.Report(other, report => report with { IsSetPlaced = false });
+        var (set, host) = Start(sketch, 'd');
+
+        var late = Rounds(700, set, host, new(NodeStage.Running, ClusterConfiguration.Empty), cluster: "e:1")[^1];
+
+        Assert.StartsWith("Waits, because e does not report", late.Summary);
+        Assert.Contains("e runs, but does not report", host.SetRemoved(late.View, Id('e'), isRemoved: true));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_host_takes_itself_back_only_if_a_recovery_has_given_it_up(bool mayReturn, bool staysRemoved)
+    {
+        var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
+        var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
+        set.Host('d', one => one with { Entry = SetRecord.Removed(one.Entry, isRemoved: true, mayReturn) });
+
+        Assert.Equal(staysRemoved, Rounds(3, set, host, empty)[^1].View.Self.IsRemoved);
     }
 
     [Fact]
