@@ -11,7 +11,7 @@ const KINDS = { machine: "RaftMachine", journal: "journal" };
 
 await askWithToken("v1/groups?count=1").catch(() => null);
 showTokenButton();
-const shards = await showSets(byId("sets"));
+showSets(byId("sets"));
 const list = new PagedList(byId("groups"));
 list.open({
   url: "v1/groups",
@@ -25,7 +25,7 @@ list.open({
     // Behind a load balancer, a process of an earlier version can answer.
     !group.problems ? group.problem ?? group.health
       : group.problems.length === 0 ? el("span", { class: "healthy" }, "none")
-        : shards.has(group.name) ? el("span", { class: "unhealthy" }, `${count(group.problems.length)}, listed with its set`)
+        : group.set ? el("span", { class: "unhealthy" }, `${count(group.problems.length)}, listed with its set`)
           : el("ul", {}, ...group.problems.map(problemLine)),
   ],
 });

@@ -10,11 +10,10 @@ const REFRESH_MS = 2000;
 const HEADINGS = ["Host", "Address", "Voter in", "Learner in", "Leads", "No answer in", "Entries behind", "Size"];
 const PLACED_HEADINGS = ["Host", "Address", "Zone", "State", "Replicas", "Leads", "Entries behind", "Size", "Room"];
 
-/** Adds the cards, and returns the names of their shards. A process of an earlier version lists no sets. */
+/** Adds the cards. A process of an earlier version lists no sets. */
 export async function showSets(place) {
-  const sets = (await read("v1/sets")).items ?? [];
-  place.append(...sets.map((one) => new SetCard(one).card));
-  return new Set(sets.flatMap(({ name, shards }) => Array.from({ length: shards }, (_, at) => `${name}-${at + 1}`)));
+  for (const one of (await read("v1/sets")).items ?? [])
+    place.append(new SetCard(one).card);
 }
 
 const plainRow = (host) =>
@@ -39,7 +38,7 @@ class SetCard {
     this.map = new ShardMap(name);
     this.card = el("section", { class: "card set", "aria-label": `The set ${name}` },
       el("h2", {}, `${name}, a set of ${count(shards)} shards`), this.summary, this.placement, this.problems,
-      el("div", { class: "list" }, el("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `The hosts of ${name}` },
+      el("div", { class: "hosts" }, el("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `The hosts of ${name}` },
         el("table", {}, el("thead", {}, this.headings), this.hosts))),
       this.orders.element, this.map.element);
     this.#poll();

@@ -94,16 +94,18 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         var health = !isGuest && own.Status == HealthStatus.Unhealthy ? own
             : problems is [var first, ..] ? HealthCheckResult.Degraded(first.Text(withDetail: true))
             : HealthCheckResult.Healthy();
+        var placed = isGuest ? group.Placed?.Latest?.View.Shards[group.Link.Shard!.Index] : null;
         return new JsonObject
         {
             ["name"] = group.Name,
             ["set"] = group.Link.Shard?.Name,
             ["kind"] = GroupSite.KindOf(group),
             ["node"] = group.Settings.Node.Value,
-            ["role"] = group.Stopped.IsCompleted ? "stopped" : role?.Role.ToString().ToLowerInvariant(),
-            ["term"] = role?.Term,
-            ["leader"] = role?.Leader?.Value,
-            ["members"] = group.Link.Members?.Members.Count ?? 0,
+            ["role"] = placed is not null ? "no voter"
+                : group.Stopped.IsCompleted ? "stopped" : role?.Role.ToString().ToLowerInvariant(),
+            ["term"] = placed?.Entry?.Term ?? role?.Term,
+            ["leader"] = (placed?.Leader ?? role?.Leader)?.Value,
+            ["members"] = (placed?.Members ?? group.Link.Members)?.Members.Count ?? 0,
             ["health"] = health.Status.ToString().ToLowerInvariant(),
             ["problem"] = isAdmin && health.Status != HealthStatus.Healthy ? health.Description : null,
             ["problems"] = JsonSerializer.SerializeToNode(

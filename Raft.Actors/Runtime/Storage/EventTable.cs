@@ -172,7 +172,7 @@ internal sealed class EventTable : IDisposable
     }
 
     /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
-    public bool Shrink() => _file.Shrink();
+    public bool Shrink(bool keepsRoom = true) => _file.Shrink(keepsRoom);
 
     public void Dispose()
     {

@@ -185,10 +185,12 @@ internal static class SqliteFile
     /// because other requests wait meanwhile. Under steady load each snapshot frees half of the journal, and new events
     /// soon need those pages: to return them, SQLite would have to move the other half.
     /// </summary>
+    /// <param name="connection">The file.</param>
+    /// <param name="keepsRoom">Whether new events will need the pages. They do not if a replica has moved away.</param>
     /// <returns>Whether another step is due.</returns>
-    public static bool Shrink(this SqliteConnection connection)
+    public static bool Shrink(this SqliteConnection connection, bool keepsRoom = true)
     {
-        var (unused, canShrink) = connection.Pages();
+        var (unused, canShrink) = connection.Pages(keepsRoom);
         if (unused == 0 || !canShrink)
             return false;
         using var command = connection.CreateCommand();
@@ -201,7 +203,7 @@ internal static class SqliteFile
             }
         }
 
-        if (connection.Pages().Unused is > 0 and var left && left < unused)
+        if (connection.Pages(keepsRoom).Unused is > 0 and var left && left < unused)
             return true;
         connection.Run("PRAGMA wal_checkpoint(PASSIVE)");       // only this makes the file shorter
         return false;
@@ -239,11 +241,11 @@ internal static class SqliteFile
     /// <summary>
     /// The number of unused pages, or 0 if they are worth less than the work; and whether the file can return them.
     /// </summary>
-    private static (long Unused, bool CanShrink) Pages(this SqliteConnection connection)
+    private static (long Unused, bool CanShrink) Pages(this SqliteConnection connection, bool keepsRoom = true)
     {
         var unused = connection.Number("freelist_count");
         var isWorthIt = unused * connection.PageBytes() > LeastUnusedBytes
-            && unused > connection.Number("page_count") * 3 / 5;
+            && (!keepsRoom || unused > connection.Number("page_count") * 3 / 5);
         return (isWorthIt ? unused : 0, connection.Number("auto_vacuum") != 0);
     }
 

@@ -69,8 +69,9 @@ public sealed class SqliteJournal : ActorBase
             case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
             case ForgetActor forget:
                 Store();                        // the actor may have stopped during its write
-                Forget(forget.PersistenceId);
+                Forget(forget.PersistenceId, hasForgotten: false);
                 break;
+            case ContinueForget forget: Forget(forget.PersistenceId, hasForgotten: true); break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
                 Store();                        // the actor may have stopped during its write, and starts again
@@ -247,12 +248,17 @@ public sealed class SqliteJournal : ActorBase
         }
     }
 
-    private void Forget(string persistenceId)
+    /// <summary>Forgets an actor, and answers when all unused space is returned.</summary>
+    private void Forget(string persistenceId, bool hasForgotten)
     {
         try
         {
-            Events.Forget(persistenceId);
-            Sender.Tell(new DeleteMessagesSuccess(long.MaxValue), Self);
+            if (!hasForgotten)
+                Events.Forget(persistenceId);
+            if (Events.Shrink(keepsRoom: false))
+                Self.Forward(new ContinueForget(persistenceId));
+            else
+                Sender.Tell(new DeleteMessagesSuccess(long.MaxValue), Self);
         }
         catch (Exception failure)
         {
@@ -314,6 +320,8 @@ public sealed class SqliteJournal : ActorBase
     {
         public static readonly CheckpointDue Instance = new();
     }
+
+    private sealed record ContinueForget(string PersistenceId) : INoSerializationVerificationNeeded;
 
     private sealed record ContinueShrink(DeleteMessagesTo Request) : INoSerializationVerificationNeeded;
 

@@ -29,17 +29,20 @@ public sealed class FileSizeSpecs : IDisposable
         Assert.InRange(new FileInfo(Place).Length, 5 * MiB, 13 * MiB);
     }
 
-    [Fact]
-    public void A_file_keeps_the_half_that_a_snapshot_frees()
+    [Theory]
+    [InlineData(true, 60)]
+    [InlineData(false, 27)]
+    public void A_file_keeps_the_half_that_a_snapshot_frees_but_not_that_of_a_replica(bool keepsRoom, int sizeMiB)
     {
         using (var file = Open())
         {
             Fill(file, 60);
             file.Run("DELETE FROM t WHERE rowid <= 33");
-            file.Shrink();
+            for (var step = 0; step < 10; step++)
+                file.Shrink(keepsRoom);
         }
 
-        Assert.InRange(new FileInfo(Place).Length, 60 * MiB, 62 * MiB);
+        Assert.InRange(new FileInfo(Place).Length, sizeMiB * MiB, (sizeMiB + 3) * MiB);
     }
 
     [Fact]

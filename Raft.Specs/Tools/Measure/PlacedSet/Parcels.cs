@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Measure;
@@ -19,7 +18,7 @@ internal sealed class Parcels : RaftMachine<RaftMap<int, Parcels.Parcel>>
                 State = State.SetItem(stamp.Key, parcel with { Version = stamp.Version });
         });
         Query((Fetch fetch) => State.TryGetValue(fetch.Key, out var parcel)
-            && parcel.Content.AsSpan().SequenceEqual(ContentOf(fetch.Key)) ? parcel.Version : -1);
+            && parcel.Content.Span.SequenceEqual(ContentOf(fetch.Key)) ? parcel.Version : -1);
     }
 
     internal interface IKeyed
@@ -39,10 +38,10 @@ internal sealed class Parcels : RaftMachine<RaftMap<int, Parcels.Parcel>>
         return content;
     }
 
-    internal sealed record Parcel(long Version, ImmutableArray<byte> Content);
+    internal sealed record Parcel(long Version, RaftBytes Content);
 
     [RaftType("store")]
-    internal sealed record Store(int Key, ImmutableArray<byte> Content) : IRaftCommand, IKeyed;
+    internal sealed record Store(int Key, RaftBytes Content) : IRaftCommand, IKeyed;
 
     [RaftType("stamp")]
     internal sealed record Stamp(int Key, long Version) : IRaftCommand, IKeyed;

@@ -39,7 +39,7 @@ internal static class PlacedProcess
         await using var app = builder.Build();
         app.Urls.Add(own["url"]!);
         app.MapPut("/keys/{key}", (int key, IRaftClient<Parcels> parcels) =>
-            parcels.Send(new Parcels.Store(key, [.. Parcels.ContentOf(key)])));
+            parcels.Send(new Parcels.Store(key, new(Parcels.ContentOf(key).AsSpan()))));
         app.MapPost("/keys/{key}", (int key, long version, IRaftClient<Parcels> parcels) =>
             parcels.Send(new Parcels.Stamp(key, version)));
         app.MapGet("/keys/{key}", async (int key, IRaftClient<Parcels> parcels) =>

@@ -69,16 +69,15 @@ internal sealed class PlacedProcesses : IAsyncDisposable
     public async Task Start(int host, bool takesBackups = false)
     {
         await Kill(host);
-        _hosts[host - 1] = HostProcess.StartSpecs(PlacedProcess.Verb, Configure(host, takesBackups));
-        await Until($"h{host} listens", async () => await Placement(host) is not null);
+        var process = _hosts[host - 1] = HostProcess.StartSpecs(PlacedProcess.Verb, Configure(host, takesBackups));
+        await Until($"h{host} listens", async () => process.HasExited || await Placement(host) is not null);
+        Assert.False(process.HasExited, LastLines(process));
     }
 
     public async Task Kill(int host)
     {
-        if (Interlocked.Exchange(ref _hosts[host - 1], null) is not { } process)
-            return;
-        await process.DisposeAsync();
-        await File.AppendAllTextAsync($"{FolderOf(host)}.log", process.Output + process.Error);
+        if (Interlocked.Exchange(ref _hosts[host - 1], null) is { } process)
+            await process.DisposeAsync();
     }
 
     /// <summary>Stops a host as a service manager does.</summary>
