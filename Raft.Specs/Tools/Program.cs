@@ -24,7 +24,7 @@ internal static class Program
     private static async Task<int> Main(string[] args) => args switch
     {
         [ContainerNode.Verb, var file] => await ContainerNode.Run(file),
-        [GroupsMember.Verb, .. var rest] => GroupsMember.Run(rest),
+        [GroupsMember.Verb, var file] => GroupsMember.Run(file),
         [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
         [MachineMemoryNode.Verb, var file, var release] => await MachineMemoryNode.Run(file, release),
         [NotesProgram.Verb, var file, var group] => await NotesProgram.Run(file, group),

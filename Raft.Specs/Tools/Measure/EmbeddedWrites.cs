@@ -1,51 +1,76 @@
 using System.Diagnostics;
 using System.Globalization;
+using Raft.Host.Configuration;
 using Raft.Specs.Processes;
+using Raft.Specs.Released;
 using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// <c>./raft measure embedded</c>: callers in the leader's own process write to a group of three processes, without
-/// HTTP: bytes for the store, and typed commands. Groups of other libraries get the same loads by turns.
+/// <c>./raft measure embedded</c>: callers in a leader's own process write to groups in three processes, without HTTP:
+/// raw bytes, and typed commands that each node applies. Other libraries get the same loads by turns.
 /// </summary>
-internal static class EmbeddedWrites
+/// <param name="others">Some of <see cref="Others"/>.</param>
+/// <param name="rounds">How often each load runs.</param>
+internal sealed class EmbeddedWrites(string[] others, int rounds)
 {
-    private const int Rounds = 3;
-    private const int Seconds = 2;
-    private const int WarmUpSeconds = 6;
+    public static readonly string[] Others = ["dotnext", Kommander, Release.Last.Version];
+    public static readonly string[] Parts = [Quiet, Busy, Sharded];
 
-    /// <summary>Measures this library, and the named ones. Returns the exit code.</summary>
-    public static async Task<int> Run(string[] libraries)
+    private const string Own = "raft", Kommander = "kommander", Quiet = "quiet", Busy = "busy", Sharded = "shards";
+    private const int Seconds = 2, WarmUpSeconds = 4, Shards = 32;
+
+    // What the actor system of AddRaftGroup has.
+    private const string Hosted = """
+        akka.remote.use-passive-connections = off
+        akka.remote.dot-netty.tcp.transport-class = "Raft.Actors.Remoting.RaftTcpTransport, Raft.Actors"
+
+        """;
+
+    private readonly Dictionary<string, string> _programs = [];
+
+    /// <summary>Measures one part, or with null all. Returns the exit code.</summary>
+    public async Task<int> Run(string? part)
     {
-        var program = libraries.Length > 0 ? await BuildOthers() : "";
-        List<(string Name, GroupProcesses Processes)> groups =
-        [
-            ("raft", new(1, "")), ("typed", new(1, "", isTyped: true)),
-            .. libraries.Select(library => (library, new GroupProcesses(program, library))),
-        ];
-        try
-        {
-            // The JIT compilers of all processes share the cores, and a single caller takes other paths.
-            foreach (var callers in new[] { 64, 1, 64, 1 })
-            {
-                foreach (var (_, processes) in groups)
-                    await Write(processes, callers, WarmUpSeconds);
-            }
+        if (part is not null && !Parts.Contains(part))
+            throw new UsageException($"--part {part}: name one of {string.Join(", ", Parts)}");
+        using var folder = TempFolder.Create("embedded");
+        foreach (var library in others.Prepend(Own))
+            _programs[library] = await Build(library, Path.Combine(folder, library));
+        if (part != Sharded)
+            await Measure(1, _programs.Keys, [Callers.Typed, Callers.Raw], entrants => ShowGroup(part, entrants));
+        if (part is null or Sharded)
+            await Measure(
+                Shards, _programs.Keys.Where(library => library != "dotnext"), [Callers.Typed],
+                entrants => Show($", {Shards} shards", entrants, 1024, 64));
+        return 0;
+    }
 
-            await Show("", groups);
-            using var quiet = new CancellationTokenSource();
-            for (var core = 0; core < Environment.ProcessorCount; core++)
-                new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
-            await Show(", all cores busy", groups);
-            await quiet.CancelAsync();
-            return 0;
-        }
-        finally
+    private static bool IsOurs(string library) => library == Own || library == Release.Last.Version;
+
+    private static async Task<string> Build(string library, string folder)
+    {
+        var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure");
+        if (!IsOurs(library))
         {
-            foreach (var (_, processes) in groups)
-                await processes.DisposeAsync();
+            await PackedBuild.Dotnet(Path.Combine(source, "OtherLibraries"), "build", "--configuration", "Release");
+            return Path.Combine(source, "OtherLibraries", "bin", "Release", "net10.0", "OtherLibraries.dll");
         }
+
+        string[] files = ["GroupsMember.cs", "Callers.cs", "../../../Raft.Host/Bench/LatencyHistogram.cs"];
+        var program = (library == Own ? ProductBuild.Present : await Release.Of(library).Build()).Compile(
+            folder, nameof(GroupsMember),
+            [
+                .. files.Select(file => File.ReadAllText(Path.Combine(source, file))),
+                $"return {typeof(GroupsMember).FullName}.Run(args[0]);",
+            ]);
+        // All libraries run with the defaults of .NET, and not with the tuning of the raft program.
+        await File.WriteAllTextAsync(Path.ChangeExtension(program, "runtimeconfig.json"), $$"""
+            { "runtimeOptions": { "framework": { "name": "Microsoft.AspNetCore.App", "version": "{{
+                Environment.Version.Major}}.0.0" } } }
+            """);
+        return program;
     }
 
     private static void Spin(CancellationTokenSource until)
@@ -54,46 +79,112 @@ internal static class EmbeddedWrites
             Thread.SpinWait(1);
     }
 
-    private static async Task<string> BuildOthers()
+    private async Task Measure(
+        int groups, IEnumerable<string> libraries, string[] loads, Func<List<Entrant>, Task> show)
     {
-        var folder = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "OtherLibraries");
-        await PackedBuild.Dotnet(folder, "build", "--configuration", "Release");
-        return Path.Combine(folder, "bin", "Release", "net10.0", "OtherLibraries.dll");
-    }
-
-    private static async Task Show(string when, List<(string Name, GroupProcesses Processes)> groups)
-    {
-        foreach (var callers in new[] { 256, 64, 1 })
+        var entrants = new List<Entrant>();
+        try
         {
-            var rates = new List<(string Name, Rate Rate)>();
-            for (var round = 0; round < Rounds; round++)
+            foreach (var (library, load) in libraries.SelectMany(library => loads.Select(load => (library, load))))
             {
-                foreach (var (name, processes) in groups)
-                    rates.Add((name, await Write(processes, callers, Seconds)));
+                // A group of ours has either the store or a RaftMachine. Those of the others take both loads.
+                var processes = IsOurs(library)
+                    ? new(groups, $"{Hosted}typed = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
+                    : entrants.Find(one => one.Library == library)?.Processes
+                        ?? new GroupProcesses(_programs[library], library, groups);
+                entrants.Add(new Entrant(library, load, processes));
+                await processes.WaitForLeaders((_, _) => { });
             }
 
-            Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when} | " + string.Join(
-                " | ", rates.GroupBy(one => one.Name, one => one.Rate)
-                    .Select(library => $"{library.Key} {Rate.Median([.. library])}")));
+            // The JIT compilers of all processes share the cores, and a single caller takes other paths.
+            foreach (var callers in groups == 1 ? new[] { 64, 1, 64, 1 } : [1024, 64, 1024, 64])
+            {
+                foreach (var entrant in entrants)
+                    await entrant.Write(callers, WarmUpSeconds);
+            }
+
+            await show(entrants);
+        }
+        finally
+        {
+            foreach (var processes in entrants.Select(entrant => entrant.Processes).Distinct())
+                await processes.DisposeAsync();
         }
     }
 
-    private static async Task<Rate> Write(GroupProcesses processes, int callers, int seconds)
+    private async Task ShowGroup(string? part, List<Entrant> entrants)
     {
-        var leader = processes.Running[Array.IndexOf(await processes.WaitForLeaders((_, _) => { }), 1)];
-        var (known, before) = (leader.Output.Length, HostProcess.CpuOf(processes.Running));
-        leader.Type($"{Callers.Order} {callers} {seconds}");
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+        if (part != Busy)
+            await Show("", entrants, 256, 64, 1);
+        if (part == Quiet)
+            return;
+        using var quiet = new CancellationTokenSource();
+        for (var core = 0; core < Environment.ProcessorCount; core++)
+            new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
+        await Show(", all cores busy", entrants, 64);
+        await quiet.CancelAsync();
+    }
+
+    private async Task Show(string when, List<Entrant> entrants, params int[] crowds)
+    {
+        foreach (var callers in crowds)
         {
-            if (leader.Output[known..].Split('\n').FirstOrDefault(line => line.StartsWith(
-                Callers.Report, StringComparison.Ordinal)) is not { } report)
-                continue;
-            var seen = report.Split(' ')[1..].Select(word => double.Parse(word, CultureInfo.InvariantCulture)).ToList();
-            Assert.True(seen[3] == 0, $"{seen[3]} writes were not committed: {leader.Error}");
-            var cpu = (HostProcess.CpuOf(processes.Running) - before) / (seen[0] * seconds);
-            return new Rate(seen[0], seen[1], seen[2], cpu.TotalMicroseconds);
+            var seen = entrants.ToDictionary(entrant => entrant, _ => new List<(Rate Rate, double Bytes)>());
+            for (var round = 0; round < rounds; round++)
+            {
+                foreach (var entrant in entrants)
+                    seen[entrant].Add(await entrant.Write(callers, Seconds));
+            }
+
+            Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when}");
+            foreach (var (entrant, runs) in seen)
+            {
+                var own = seen[entrants.First(one => one.Load == entrant.Load)];
+                List<double> ratios = [.. own.Zip(runs, (ours, theirs) => ours.Rate.PerSecond / theirs.Rate.PerSecond)];
+                Console.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"  {entrant,-16} {Rate.Median([.. runs.Select(run => run.Rate)])}, "
+                    + $"{Rate.Median(runs.Select(run => run.Bytes)):N0} bytes") + (own == runs ? "" : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"; {Own} has {Rate.Median(ratios):F2} times that rate ({ratios.Min():F2} to {ratios.Max():F2})")));
+            }
+        }
+    }
+
+    /// <summary>A library with one of the loads of <see cref="Callers"/>.</summary>
+    private sealed record Entrant(string Library, string Load, GroupProcesses Processes)
+    {
+        public override string ToString() => $"{Library} {(Load == Callers.Raw ? "raw" : "typed")}";
+
+        /// <summary>Runs the load. The CPU time and the allocated bytes are for one write, in all processes.</summary>
+        public async Task<(Rate Rate, double Bytes)> Write(int callers, int seconds)
+        {
+            await Processes.WaitForLeaders((_, _) => { });
+            var before = HostProcess.CpuOf(Processes.Running);
+            var reports = await Task.WhenAll(Processes.Running.Select(one => Order(one, $"{callers} {seconds}")));
+            var (cpu, writes) = (HostProcess.CpuOf(Processes.Running) - before, reports.Sum(seen => seen[0]));
+            var busiest = reports.MaxBy(seen => seen[0])!;
+            return (
+                new Rate(reports.Sum(seen => seen[1]), busiest[2], busiest[3], cpu.TotalMicroseconds / writes),
+                reports.Sum(seen => seen[5]) / writes);
         }
 
-        throw new TimeoutException($"the callers did not finish: {leader.Error}");
+        private async Task<List<double>> Order(HostProcess process, string size)
+        {
+            var known = process.Output.Length;
+            process.Type($"{Load} {size}");
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+            {
+                if (process.Output[known..].Split('\n').FirstOrDefault(line => line.StartsWith(
+                    Callers.Report, StringComparison.Ordinal)) is not { } report)
+                    continue;
+                List<double> seen =
+                    [.. report.Split(' ')[1..].Select(word => double.Parse(word, CultureInfo.InvariantCulture))];
+                Assert.True(seen[4] == 0, $"{seen[4]} writes of {this} were not committed: {process.Error}");
+                return seen;
+            }
+
+            throw new TimeoutException($"the callers of {this} did not finish: {process.Error}");
+        }
     }
 }

@@ -17,24 +17,30 @@ internal sealed class GroupProcesses : IAsyncDisposable
 
     /// <summary>Starts them.</summary>
     /// <param name="groups">The number of groups.</param>
-    /// <param name="settings">HOCON of the section <c>raft</c> for each node, above the defaults.</param>
-    /// <param name="isTyped">Whether the groups have a <c>RaftMachine</c> instead of the key-value store.</param>
-    public GroupProcesses(int groups, string settings, bool isTyped = false)
+    /// <param name="settings">HOCON for each node, above the defaults.</param>
+    /// <param name="program">A program that runs <see cref="GroupsMember"/>, or null for this one.</param>
+    public GroupProcesses(int groups, string settings, string? program = null)
     {
         _groups = groups;
         for (var i = 0; i < Size; i++)
-            _running.Add(HostProcess.StartSpecs(GroupsMember.Verb, Configure(i, settings, isTyped)));
+        {
+            var file = Configure(i, settings);
+            _running.Add(program is null
+                ? HostProcess.StartSpecs(GroupsMember.Verb, file)
+                : HostProcess.StartVersion(program, file));
+        }
     }
 
-    /// <summary>Starts one group of another library.</summary>
+    /// <summary>Starts the groups of another library.</summary>
     /// <param name="program">The program of <c>OtherLibraries</c>.</param>
     /// <param name="library">The library's name.</param>
-    public GroupProcesses(string program, string library)
+    /// <param name="groups">The number of groups.</param>
+    public GroupProcesses(string program, string library, int groups)
     {
-        _groups = 1;
+        _groups = groups;
         foreach (var port in _ports)
             _running.Add(HostProcess.StartVersion(
-                program, library, Path.Combine(_folder, $"{port}"), $"{port}", string.Join(',', _ports)));
+                program, library, Path.Combine(_folder, $"{port}"), $"{port}", string.Join(',', _ports), $"{groups}"));
     }
 
     /// <summary>The processes that were not killed.</summary>
@@ -81,12 +87,11 @@ internal sealed class GroupProcesses : IAsyncDisposable
             ? int.Parse(last, CultureInfo.InvariantCulture)
             : 0;
 
-    private string Configure(int node, string settings, bool isTyped)
+    private string Configure(int node, string settings)
     {
         var file = Path.Combine(_folder, $"node-{node + 1}.conf");
         File.WriteAllText(file, $$"""
             groups = {{_groups}}
-            typed = {{(isTyped ? "on" : "off")}}
             akka {
               stdout-loglevel = OFF
               loglevel = ERROR
@@ -94,7 +99,7 @@ internal sealed class GroupProcesses : IAsyncDisposable
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[node]}} }
             }
             {{EmbeddedNode.Configure(_folder, node, _ports)}}
-            raft { {{settings}} }
+            {{settings}}
             """);
         return file;
     }

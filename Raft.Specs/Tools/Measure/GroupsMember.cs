@@ -1,42 +1,62 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Host.Configuration;
-using Raft.Specs.Processes;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// One of the <see cref="GroupProcesses"/>: a node of each group, with <see cref="Callers"/>.
+/// One of the <see cref="GroupProcesses"/>: a node of each group, with <see cref="Callers"/>. It is also compiled with
+/// releases, so it uses only the public API.
 /// </summary>
-internal static class GroupsMember
+internal sealed class GroupsMember : ICalledNode
 {
     /// <summary>The verb that starts it.</summary>
     public const string Verb = "groups-member";
 
-    public static int Run(string[] arguments)
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, NodeRole> _roles = [];
+    private readonly KeyValueStore[] _stores;
+    private readonly IRaftClient<Texts>[] _texts;
+
+    private GroupsMember(ActorSystem system, Config config)
     {
-        var config = ConfigSource.Load(arguments, []).Config
-            .WithFallback($"akka.remote.use-dispatcher = {DirectDispatcher.Path}")
-            .WithFallback(RaftSettings.DefaultConfig());
-        var settings = RaftSettings.Create(config.GetConfig("raft"));
-        using var system = ActorSystem.Create("groups", config);
-        var counter = system.ActorOf(Props.Create(() => new LeaderCounter()));
-        var isTyped = config.GetBoolean("typed");
+        var listener = system.ActorOf(Props.Create(() => new RoleListener(_roles)));
+        system.EventStream.Subscribe(listener, typeof(LeadershipChanged));
+        var (settings, isTyped) = (RaftSettings.Create(config.GetConfig("raft")), config.GetBoolean("typed"));
         var groups = RaftGroups.For(system).StartShards(
             "group", config.GetInt("groups"), settings, () => isTyped ? new Texts() : new KeyValueMachine());
-        var (store, texts) = (new KeyValueStore(groups[0].Client), groups[0].Client.For<Texts>(ProcessCluster.MaxWait));
-        string? text = null;
-        Callers.ReadCommands(() => counter.Tell("how many?"), async (key, value) => isTyped
-            ? (await texts.TrySend(new Put(key, text ??= new('x', value.Length)))).IsCommitted
-            : await store.Put(key, value, null, null, ProcessCluster.MaxWait) is KeyValueReply.Written);
+        _stores = [.. groups.Select(group => new KeyValueStore(group.Client))];
+        _texts = [.. groups.Select(group => group.Client.For<Texts>(Patience))];
+    }
+
+    public int Groups => _stores.Length;
+
+    public static int Run(string file)
+    {
+        var config = ConfigurationFactory.ParseString(File.ReadAllText(file))
+            .WithFallback("akka.remote.use-dispatcher = raft.direct-dispatcher")
+            .WithFallback(RaftSettings.DefaultConfig());
+        using var system = ActorSystem.Create("groups", config);
+        Callers.ReadCommands(new GroupsMember(system, config));
         // The parent ended, or it has seen enough.
         Environment.Exit(0);
         return 0;
     }
+
+    public int[] Led() =>
+        [.. Enumerable.Range(0, Groups).Where(i => _roles.GetValueOrDefault($"group-{i + 1}") == NodeRole.Leader)];
+
+    public async Task<bool> Write(int group, string key, byte[] value) =>
+        await _stores[group].Put(key, value, null, null, Patience) is KeyValueReply.Written;
+
+    public async Task<bool> Send(int group, string key, string value) =>
+        (await _texts[group].TrySend(new Put(key, value))).IsCommitted;
 
     [RaftType("put")]
     private sealed record Put(string Key, string Value) : IRaftCommand<long>;
@@ -50,21 +70,12 @@ internal static class GroupsMember
         });
     }
 
-    private sealed class LeaderCounter : UntypedActor
+    private sealed class RoleListener(ConcurrentDictionary<string, NodeRole> roles) : UntypedActor
     {
-        private readonly HashSet<string> _led = [];
-
-        protected override void PreStart() =>
-            Context.System.EventStream.Subscribe(Self, typeof(LeadershipChanged));
-
         protected override void OnReceive(object message)
         {
-            switch (message)
-            {
-                case LeadershipChanged { Role: NodeRole.Leader } now: _led.Add(now.Group); break;
-                case LeadershipChanged now: _led.Remove(now.Group); break;
-                default: Console.WriteLine(_led.Count); break;
-            }
+            if (message is LeadershipChanged now)
+                roles[now.Group] = now.Role;
         }
     }
 }

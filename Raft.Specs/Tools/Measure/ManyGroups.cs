@@ -17,7 +17,7 @@ internal sealed record ManyGroups(int Groups)
     public async Task<ManyGroupsReport> Run(Action<string, double> progress)
     {
         var clock = Stopwatch.StartNew();
-        await using var processes = new GroupProcesses(Groups, Settings);
+        await using var processes = new GroupProcesses(Groups, $"raft {{ {Settings} }}");
         var leads = await processes.WaitForLeaders(progress);
         var started = clock.Elapsed;
 

@@ -86,8 +86,13 @@ internal static class Measurements
         Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),
         Named("etcd", "Run three nodes beside three members of etcd.", "PART", BesideEtcd.Names, BesideEtcd.Run),
         Named("page-size", "Write to journals with several sizes of pages.", "SIZE", [], PageSizes.Run),
-        Named("embedded", "Write without HTTP, also beside other libraries.", "LIBRARY", ["dotnext", "kommander"],
-            EmbeddedWrites.Run),
+        With("embedded", "Write without HTTP, also beside other libraries and the last release.", verb =>
+        {
+            var others = verb.Words("LIBRARY", "What to compare with", EmbeddedWrites.Others);
+            var part = verb.Text("--part", "NAME", $"Only one of the parts {string.Join(", ", EmbeddedWrites.Parts)}");
+            var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
+            return line => new EmbeddedWrites(others(line), rounds(line)).Run(part(line));
+        }),
         Named("released", "Upgrade from released versions, and run their clients.", "VERSION",
             [.. Release.All.Select(release => release.Version)], ReleasedVerb.Run),
         Named("steps", "Measure the time and garbage of each step of a write.", "NAME", [],

@@ -1,13 +1,19 @@
+using System.Buffers;
+using System.Collections.Concurrent;
 using System.Net;
+using System.Text.Json;
+using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
 namespace Raft.Specs.Measure.OtherLibraries;
 
-/// <summary>A node of dotNext over TCP. Its log flushes each entry, and it applies nothing.</summary>
-internal static class DotNextNode
+/// <summary>A node of dotNext over TCP. Its log flushes each entry.</summary>
+internal sealed class DotNextNode(RaftCluster cluster) : ICalledNode
 {
+    public int Groups => 1;
+
     public static async Task Run(string folder, int port, int[] ports)
     {
         var settings = new RaftCluster.TcpConfiguration(new IPEndPoint(IPAddress.Loopback, port))
@@ -23,16 +29,43 @@ internal static class DotNextNode
         foreach (var member in ports)
             members.Add(new IPEndPoint(IPAddress.Loopback, member));
         members.Build();
-        await using var log = new WriteAheadLog(
-            new WriteAheadLog.Options { Location = folder }, IStateMachine.CreateNoOp(100_000));
+        await using var texts = new Texts(Directory.CreateDirectory(Path.Combine(folder, "snapshots")));
+        await using var log = new WriteAheadLog(new WriteAheadLog.Options { Location = folder }, texts);
         await using var cluster = new RaftCluster(settings) { AuditTrail = log };
         await cluster.StartAsync();
-        Callers.ReadCommands(PrintLeads, async (_, value) =>
-        {
-            await cluster.ReplicateAsync(new ReadOnlyMemory<byte>(value));
-            return true;
-        });
+        Callers.ReadCommands(new DotNextNode(cluster));
+    }
 
-        void PrintLeads() => Console.WriteLine(cluster.Leader is { IsRemote: false } ? 1 : 0);
+    public int[] Led() => cluster.Leader is { IsRemote: false } ? [0] : [];
+
+    public async Task<bool> Write(int group, string key, byte[] value)
+    {
+        await cluster.ReplicateAsync(new ReadOnlyMemory<byte>(value));
+        return true;
+    }
+
+    public Task<bool> Send(int group, string key, string value) => Write(group, key, new Put(key, value).ToJson());
+
+    /// <summary>The map. It gets a snapshot as often as a node of this library takes one.</summary>
+    private sealed class Texts(DirectoryInfo folder) : SimpleStateMachine(folder)
+    {
+        private const int SnapshotInterval = 50_000;
+
+        private ConcurrentDictionary<string, string> _map = [];
+        private long _commands;
+
+        protected override ValueTask<bool> ApplyAsync(LogEntry entry, CancellationToken token) => new(
+            entry.TryGetPayload(out var bytes)
+            && Put.Apply(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray(), _map)
+            && ++_commands % SnapshotInterval == 0);
+
+        protected override ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token) =>
+            writer.Invoke(
+                JsonSerializer.SerializeToUtf8Bytes(_map, Formats.Default.ConcurrentDictionaryStringString), token);
+
+        protected override async ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token) =>
+            _map = JsonSerializer.Deserialize(
+                await File.ReadAllBytesAsync(snapshotFile.FullName, token),
+                Formats.Default.ConcurrentDictionaryStringString)!;
     }
 }

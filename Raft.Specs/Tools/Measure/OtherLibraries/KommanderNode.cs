@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Threading.Channels;
 using Kommander;
@@ -11,14 +12,34 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Raft.Specs.Measure.OtherLibraries;
 
 /// <summary>
-/// A node of Kommander over gRPC, with synced writes to RocksDB. It applies nothing. The writes that wait become one
-/// batch, which the library leaves to its users.
+/// A node of Kommander over gRPC, with synced writes to RocksDB. The writes that wait for a partition become one
+/// batch, which the library leaves to its users. It takes no snapshots.
 /// </summary>
-internal static class KommanderNode
+internal sealed class KommanderNode : ICalledNode
 {
-    private const int Partition = 1;
+    private static readonly Task<bool> Applied = Task.FromResult(true);
 
-    public static async Task Run(string folder, int port, int[] ports)
+    private readonly RaftManager _raft;
+    private readonly Channel<Waiting>[] _waiting;
+
+    private KommanderNode(RaftManager raft, int partitions)
+    {
+        _raft = raft;
+        _waiting = [.. Enumerable.Range(0, partitions).Select(_ => Channel.CreateUnbounded<Waiting>())];
+        var maps = Array.ConvertAll(_waiting, _ => new ConcurrentDictionary<string, string>());
+        raft.OnReplicationReceived += (partition, entry) =>
+        {
+            if (partition > 0)
+                Put.Apply(entry.LogData, maps[partition - 1]);
+            return Applied;
+        };
+        for (var group = 0; group < partitions; group++)
+            _ = Replicate(group);
+    }
+
+    public int Groups => _waiting.Length;
+
+    public static async Task Run(string folder, int port, int[] ports, int partitions)
     {
         var log = NullLogger<IRaft>.Instance;
         var settings = new RaftConfiguration
@@ -27,7 +48,7 @@ internal static class KommanderNode
             NodeId = Array.IndexOf(ports, port) + 1,
             Host = "127.0.0.1",
             Port = port,
-            InitialPartitions = 1,
+            InitialPartitions = partitions,
             GrpcScheme = "http://",
             HttpScheme = "http://",
             TransportSecurity = new RaftTransportSecurityOptions { RequireTls = false },
@@ -36,20 +57,24 @@ internal static class KommanderNode
         using var files = new RocksDbWAL(folder, "1", log);
         using var raft = new RaftManager(
             settings, others, files, new GrpcCommunication(), new HybridLogicalClock(), log);
+        var node = new KommanderNode(raft, partitions);
         await using var server = await Listen(raft, port);
         await raft.JoinCluster();
-
-        var waiting = Channel.CreateUnbounded<(byte[] Value, TaskCompletionSource<bool> Answer)>();
-        _ = Replicate(raft, waiting.Reader);
-        Callers.ReadCommands(PrintLeads, (_, value) =>
-        {
-            var answer = new TaskCompletionSource<bool>();
-            waiting.Writer.TryWrite((value, answer));
-            return answer.Task;
-        });
-
-        void PrintLeads() => Console.WriteLine(raft.AmILeaderQuick(Partition).AsTask().Result ? 1 : 0);
+        Callers.ReadCommands(node);
     }
+
+    // Partition 0 is the library's own.
+    public int[] Led() =>
+        [.. Enumerable.Range(0, Groups).Where(group => _raft.AmILeaderQuick(group + 1).AsTask().Result)];
+
+    public Task<bool> Write(int group, string key, byte[] value)
+    {
+        var answer = new TaskCompletionSource<bool>();
+        _waiting[group].Writer.TryWrite(new(value, answer));
+        return answer.Task;
+    }
+
+    public Task<bool> Send(int group, string key, string value) => Write(group, key, new Put(key, value).ToJson());
 
     private static async Task<WebApplication> Listen(IRaft raft, int port)
     {
@@ -64,17 +89,19 @@ internal static class KommanderNode
         return server;
     }
 
-    private static async Task Replicate(
-        RaftManager raft, ChannelReader<(byte[] Value, TaskCompletionSource<bool> Answer)> waiting)
+    private async Task Replicate(int group)
     {
+        var waiting = _waiting[group].Reader;
         while (await waiting.WaitToReadAsync())
         {
-            var batch = new List<(byte[] Value, TaskCompletionSource<bool> Answer)>();
+            var batch = new List<Waiting>();
             while (waiting.TryRead(out var write))
                 batch.Add(write);
-            var result = await raft.ReplicateLogs(Partition, "put", batch.ConvertAll(write => write.Value));
+            var result = await _raft.ReplicateLogs(group + 1, "put", batch.ConvertAll(write => write.Value));
             foreach (var write in batch)
                 write.Answer.SetResult(result.Success);
         }
     }
+
+    private readonly record struct Waiting(byte[] Value, TaskCompletionSource<bool> Answer);
 }

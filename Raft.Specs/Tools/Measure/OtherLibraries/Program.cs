@@ -1,8 +1,11 @@
 using System.Globalization;
 using Raft.Specs.Measure.OtherLibraries;
 
-// The arguments are the library, the node's folder, its port, and the ports of all nodes.
-var ports = args[3].Split(',').Select(port => int.Parse(port, CultureInfo.InvariantCulture)).ToArray();
-var own = int.Parse(args[2], CultureInfo.InvariantCulture);
+// The arguments are the library, the node's folder, its port, the ports of all nodes, and the number of groups.
+var (own, ports) = (Number(args[2]), args[3].Split(',').Select(Number).ToArray());
 Directory.CreateDirectory(args[1]);
-await (args[0] == "dotnext" ? DotNextNode.Run(args[1], own, ports) : KommanderNode.Run(args[1], own, ports));
+await (args[0] == "dotnext"
+    ? DotNextNode.Run(args[1], own, ports)
+    : KommanderNode.Run(args[1], own, ports, Number(args[4])));
+
+static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
