@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
@@ -57,9 +56,9 @@ internal sealed class PeerHandshake(
     /// <exception cref="ConnectException">The certificate of the other end is refused.</exception>
     /// <exception cref="AuthenticationException">The handshake has failed, and the log says why.</exception>
     public async Task<Stream> Run(
-        Socket socket, Address remote, bool isClient, ILoggingAdapter log, CancellationToken limit)
+        PeerStream network, Address remote, bool isClient, ILoggingAdapter log, CancellationToken limit)
     {
-        var network = new YieldingStream(socket);
+        network.Yields = true;
         var stream = new SslStream(network);
         string? problem = null;
         try
@@ -121,16 +120,4 @@ internal sealed class PeerHandshake(
     }
 
     private sealed record Shown(X509Certificate2 Certificate, SslStreamCertificateContext Context);
-
-    /// <summary>A handshake needs milliseconds, so it must leave the thread that waits for all sockets.</summary>
-    private sealed class YieldingStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
-    {
-        public bool Yields { get; set; } = true;
-
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            Yields ? ReadAndYield(buffer, cancellationToken) : base.ReadAsync(buffer, cancellationToken);
-
-        private async ValueTask<int> ReadAndYield(Memory<byte> buffer, CancellationToken cancel) =>
-            await base.ReadAsync(buffer, cancel).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-    }
 }

@@ -182,9 +182,8 @@ public class RaftTcpTransport : Transport
         try
         {
             _sockets.Configure(socket);
-            stream = _tls is null
-                ? new NetworkStream(socket, ownsSocket: true)
-                : await _tls.Run(socket, remote, isClient, _log, limit);
+            var network = new PeerStream(socket, expectsThread: _sockets.HasReadingThreads && !isClient);
+            stream = _tls is null ? network : await _tls.Run(network, remote, isClient, _log, limit);
         }
         catch
         {
