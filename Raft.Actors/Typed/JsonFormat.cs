@@ -19,7 +19,7 @@ internal sealed class JsonFormat
     /// <summary>The problem of a read that has found a null.</summary>
     public const string IsNull = "it is null";
 
-    private const int MaxDepth = 256;
+    private const int MaxDepth = 256, MaxKeptBytes = 64 << 10;
 
     /// <summary>Version 0.3.0 did not count the levels of collections below a state's deepest object.</summary>
     private const int MaxStoredDepth = MaxDepth + 64;
@@ -33,6 +33,10 @@ internal sealed class JsonFormat
 
     [ThreadStatic]
     private static bool _refusesNull;
+
+    /// <summary>The format and the writer of this thread's last small object, unless that writer is in use.</summary>
+    [ThreadStatic]
+    private static (JsonFormat? Of, Utf8JsonWriter? Writer, ArrayBufferWriter<byte>? Json) _spare;
 
     private readonly JsonSerializerOptions _options;
     private readonly JsonSerializerOptions _ofReplies;
@@ -153,28 +157,24 @@ internal sealed class JsonFormat
             : JsonSerializer.Serialize(member.Get!(empty), _options.GetTypeInfo(member.PropertyType));
 
     /// <summary>Writes an object. Returns the name of its type, and the first version that can read it.</summary>
-    public (string Name, int Version) Write(
-        object? value, Type declared, IBufferWriter<byte> target, bool refusesNull = false)
+    public (string Name, int Version) Write(object? value, Type declared, IBufferWriter<byte> target)
     {
-        var name = value is null ? "" : TypeNames.KeyOf(value.GetType());
-        var type = name.Length > 0 ? value!.GetType() : declared;
-        if (IsClosed && type != declared && Named(name, declared) != type)
-            throw new NotSupportedException($"{type.Name} must be in the assembly of {declared.Name}");
-        (_written, _refusesNull) = (TypeNames.Of(type)?.Version ?? 1, refusesNull);
-        try
-        {
-            using var writer = new Utf8JsonWriter(target, _writing);
-            JsonSerializer.Serialize(writer, value, _options.GetTypeInfo(type));
-            return (name, _written);
-        }
-        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
-        {
-            throw new JsonException(reason.Message, wrapped);       // only this one names the limit of the depth
-        }
-        finally
-        {
-            _refusesNull = false;
-        }
+        using var writer = new Utf8JsonWriter(target, _writing);
+        return Write(value, declared, writer, refusesNull: false);
+    }
+
+    /// <summary>Writes a message in the same way. Its bytes are valid until this thread writes the next one.</summary>
+    public ReadOnlySpan<byte> Write(object? value, Type declared, bool refusesNull, out (string Name, int Version) type)
+    {
+        var (of, writer, json) = _spare;
+        (_spare, json) = (default, json ?? new());
+        json.ResetWrittenCount();
+        writer = of == this ? writer! : new Utf8JsonWriter(json, _writing);
+        writer.Reset();
+        type = Write(value, declared, writer, refusesNull);
+        if (json.Capacity <= MaxKeptBytes)
+            _spare = (this, writer, json);
+        return json.WrittenSpan;
     }
 
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
@@ -225,6 +225,28 @@ internal sealed class JsonFormat
 
         static bool IsOfTheDisk(Exception broken) =>
             broken is IOException or OperationCanceledException || DamagedFileException.In(broken) is not null;
+    }
+
+    private (string Name, int Version) Write(object? value, Type declared, Utf8JsonWriter writer, bool refusesNull)
+    {
+        var name = value is null ? "" : TypeNames.KeyOf(value.GetType());
+        var type = name.Length > 0 ? value!.GetType() : declared;
+        if (IsClosed && type != declared && Named(name, declared) != type)
+            throw new NotSupportedException($"{type.Name} must be in the assembly of {declared.Name}");
+        (_written, _refusesNull) = (TypeNames.Of(type)?.Version ?? 1, refusesNull);
+        try
+        {
+            JsonSerializer.Serialize(writer, value, _options.GetTypeInfo(type));
+            return (name, _written);
+        }
+        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
+        {
+            throw new JsonException(reason.Message, wrapped);       // only this one names the limit of the depth
+        }
+        finally
+        {
+            _refusesNull = false;
+        }
     }
 
     private IEnumerable<JsonTypeInfo> ContractsIn(Type type)

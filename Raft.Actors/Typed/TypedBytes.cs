@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
@@ -70,10 +69,9 @@ internal sealed class TypedBytes
     private const byte Version = 1;
     private const byte LostAnswerVersion = 2;
     private const byte FailureVersion = 3;
-    private const int MaxKeptBytes = 64 << 10;
 
     [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _buffer;
+    private static string? _lastName;
 
     private readonly AkkaFormat? _akka;
     private readonly JsonFormat? _json;
@@ -110,7 +108,7 @@ internal sealed class TypedBytes
 
     /// <summary>The name of the type in a frame, or null if the bytes are no frame.</summary>
     public static string? NameIn(ReadOnlyMemory<byte> written) =>
-        Open(written) is { } frame ? Encoding.UTF8.GetString(frame.Manifest.Span) : null;
+        Open(written) is { } frame ? NameOf(frame.Manifest.Span) : null;
 
     /// <summary>The JSON in a frame, or no bytes if it has another format.</summary>
     public static ReadOnlyMemory<byte> JsonIn(ReadOnlyMemory<byte> written)
@@ -161,13 +159,9 @@ internal sealed class TypedBytes
     /// <summary>Writes an object as JSON, without a check. It throws the exception of the serializer.</summary>
     public ReadOnlyMemory<byte> WriteJson(object? value, Type declared, Purpose purpose)
     {
-        var json = _buffer ?? new();
-        _buffer = null;
-        json.ResetWrittenCount();
         using var culture = InvariantScope.Begin(_json!.IsClosed);
-        var (name, version) = _json.Write(value, declared, json, refusesNull: purpose == Purpose.Command);
-        _buffer = json.Capacity <= MaxKeptBytes ? json : null;
-        return JsonHead(value, name, version, json.WrittenCount, json.WrittenCount).Raw(json.WrittenSpan).Written;
+        var json = _json.Write(value, declared, refusesNull: purpose == Purpose.Command, out var type);
+        return JsonHead(value, type.Name, type.Version, json.Length, json.Length).Raw(json).Written;
     }
 
     /// <summary>Uses only System.Text.Json.</summary>
@@ -265,6 +259,10 @@ internal sealed class TypedBytes
             : null;
     }
 
+    private static string NameOf(ReadOnlySpan<byte> manifest) => manifest.IsEmpty ? ""
+        : _lastName is { } last && Ascii.Equals(manifest, last) ? last
+        : _lastName = Encoding.UTF8.GetString(manifest);
+
     private static ReadOnlyMemory<byte> Frame(int serializer, string manifest, ReadOnlySpan<byte> bytes)
     {
         Span<byte> id = stackalloc byte[sizeof(int)];
@@ -321,7 +319,7 @@ internal sealed class TypedBytes
                 [RefusalVersion or LostAnswerVersion, ..] => new CompactReader(written[1..]).Text(),
                 [var other, ..] => $"the format version is {other}, but this node reads version {Version}",
             });
-        var (manifest, inner) = (Encoding.UTF8.GetString(name.Span), new CompactReader(bytes));
+        var (manifest, inner) = (NameOf(name.Span), new CompactReader(bytes));
         var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
         using var culture = InvariantScope.Begin(_json is { IsClosed: true });
         var (value, problem) = id switch

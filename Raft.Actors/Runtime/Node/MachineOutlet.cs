@@ -48,7 +48,8 @@ internal sealed class MachineOutlet(
                 + "give a changed command a new Version", done.Index, setup.Group, how);
         if (Machine.Last.Command is null)
             return;
-        link.Changes.Applied(Machine.Last.CommandBytes, done with { Result = Machine.Last.ReplyBytes });
+        if (link.Changes.Reader is not null)
+            link.Changes.Applied(Machine.Last.CommandBytes, done with { Result = Machine.Last.ReplyBytes });
         link.States.Publish(done.Index, Machine.Last, follows: _restores == node.Applier.Hashes.Restores, _viewFor);
         _restores = node.Applier.Hashes.Restores;
     }
@@ -105,9 +106,12 @@ internal sealed class MachineOutlet(
     /// <summary>After an activation the feeds begin again, and effects get the new handlers.</summary>
     private void FollowVersion()
     {
-        var active = versions.Current;
-        if (active == _class)
-            return;
+        if (versions.Current != _class)
+            Follow(versions.Current);
+    }
+
+    private void Follow(MachineClass active)
+    {
         if (_class is not null)
         {
             _log.Info("Group {0} now runs version {1} of its state machine", setup.Group, active.Number);

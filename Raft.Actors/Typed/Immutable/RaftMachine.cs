@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -61,6 +62,7 @@ public abstract class RaftMachine<TState> : RaftMachine
 /// <summary>The part of a <see cref="RaftMachine{TState}"/> that does not depend on the type of its state.</summary>
 public abstract class RaftMachine : IObjectMachine
 {
+    private readonly bool _hasEstimate;
     private long? _size = 0;
     private long _measured = -1;
     private bool _hasSuccessor;
@@ -69,6 +71,8 @@ public abstract class RaftMachine : IObjectMachine
     {
         ArgumentNullException.ThrowIfNull(initial);
         Handlers.CheckFields(GetType());
+        _hasEstimate = GetType().GetProperties(BindingFlags.Instance | BindingFlags.NonPublic)
+            .Any(own => own.Name == nameof(EstimatedBytes) && own.DeclaringType != typeof(RaftMachine));
         Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
     }
 
@@ -95,8 +99,8 @@ public abstract class RaftMachine : IObjectMachine
 
     private RaftMachine Active => Versions.Current.Machine;
 
-    // A leader asks for each new command, and the state changes only with each batch.
-    private long? Size => _measured == Core.Steps ? _size : Measure();
+    // The node asks several times for each command.
+    private long? Size => !_hasEstimate ? null : _measured == Core.Steps ? _size : Measure();
 
     MachineAbilities IStateMachine.Abilities => new()
     {

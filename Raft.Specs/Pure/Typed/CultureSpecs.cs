@@ -31,6 +31,25 @@ public sealed class CultureSpecs
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Each_scope_on_a_thread_keeps_the_values_that_its_caller_has_then(bool flows)
+    {
+        var trace = new AsyncLocal<int>();
+        CultureInfo.CurrentCulture = Comma;
+        using var suppressed = flows ? default(AsyncFlowControl?) : ExecutionContext.SuppressFlow();
+
+        foreach (var value in (int[])[1, 1, 1, 2, 2])
+        {
+            trace.Value = value;
+            using (InvariantScope.Begin())
+                Assert.Equal((CultureInfo.InvariantCulture, value), (CultureInfo.CurrentCulture, trace.Value));
+            Assert.Same(Comma, CultureInfo.CurrentCulture);
+            Assert.Equal(value, trace.Value);
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void From_the_level_on_snapshots_and_hashes_do_not_depend_on_the_culture(bool writerHasComma)
     {
         CultureInfo.CurrentCulture = writerHasComma ? Comma : CultureInfo.InvariantCulture;

@@ -68,8 +68,12 @@ internal sealed class Sessions
         if (!_sessions.TryGetValue(entry.Session, out session))
             return new CommandAnswer.NoSession(
                 $"session {entry.Session} does not exist: it was never opened, or it has expired");
-        _byUse.Remove(session.Place);
-        _byUse.AddLast(session.Place);
+        if (session.Place != _byUse.Last)
+        {
+            _byUse.Remove(session.Place);
+            _byUse.AddLast(session.Place);
+        }
+
         session.UsedAtMs = entry.ClockMs;
         DropAnswers(session, entry.Acknowledged);
         if (session.Answers.TryGetValue(entry.Sequence, out var known))
@@ -207,7 +211,7 @@ internal sealed class Sessions
     }
 
     /// <summary>The stored answer to a command.</summary>
-    private sealed record StoredAnswer(
+    private readonly record struct StoredAnswer(
         Session Session, long Sequence, long Index, long Term, ReadOnlyMemory<byte> Result, bool IsFailure)
     {
         public static StoredAnswer Of(Session session, long sequence, CommandAnswer answer) => answer switch

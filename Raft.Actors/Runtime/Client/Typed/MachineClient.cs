@@ -62,16 +62,11 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public Task<TypedAnswer<TReply>> TrySend<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
         TrySend(command, _timeout, cancel);
 
-    public async Task<TypedAnswer<TReply>> TrySend<TReply>(
-        IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel)
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        var (route, calls) = await Connect(cancel).ConfigureAwait(false);
-        return LacksName(command) is { } problem
-            ? new(new CommandAnswer.Refused(problem), default)
-            : await calls.Execute<TReply>(route.For(command), command, command.GetType(), limit, cancel)
-                .ConfigureAwait(false);
-    }
+    public Task<TypedAnswer<TReply>> TrySend<TReply>(
+        IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel) =>
+        _connection is var (route, calls) && command is not null && LacksName(command) is null
+            ? calls.Execute<TReply>(route.For, command, command.GetType(), limit, cancel)
+            : CheckAndSend(command!, limit, cancel);
 
     public async Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel)
     {
@@ -134,6 +129,16 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     private static string? LacksName(IRaftRequest request) => TypeNames.Of(request.GetType()) is null
         ? $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler"
         : null;
+
+    private async Task<TypedAnswer<TReply>> CheckAndSend<TReply>(
+        IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        await Connect(cancel).ConfigureAwait(false);
+        return LacksName(command) is { } problem
+            ? new(new CommandAnswer.Refused(problem), default)
+            : await TrySend(command, limit, cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Waits until the node has all acknowledged commands. Returns false if its feed ends first.</summary>
     private async Task<bool> CatchUp(RaftClient client, CancellationToken ending, CancellationToken cancel)

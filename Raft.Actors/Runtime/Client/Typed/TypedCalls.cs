@@ -34,8 +34,9 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
     }
 
     public async Task<TypedAnswer<TReply>> Execute<TReply>(
-        RaftClient client, object command, Type declared, TimeSpan timeout, CancellationToken cancel)
+        Func<object, RaftClient> route, object command, Type declared, TimeSpan timeout, CancellationToken cancel)
     {
+        var client = route(command);
         var begun = client.Time.GetTimestamp();
         for (var asJson = bytes.HasJson; ; asJson = false)
         {

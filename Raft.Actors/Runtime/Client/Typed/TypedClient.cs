@@ -131,7 +131,7 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     {
         ArgumentNullException.ThrowIfNull(command);
         return await (_calls ?? await Prepare(cancel).ConfigureAwait(false))
-            .Execute<TAnswer>(client, command, typeof(TCommand), timeout, cancel).ConfigureAwait(false);
+            .Execute<TAnswer>(_ => client, command, typeof(TCommand), timeout, cancel).ConfigureAwait(false);
     }
 
     /// <summary>
