@@ -99,7 +99,11 @@ public sealed class EntryLog
     /// The entries from <paramref name="from"/> on: at most <paramref name="maxEntries"/> entries, and at most
     /// <paramref name="maxBytes"/> bytes or one larger entry.
     /// </summary>
-    public IReadOnlyList<LogEntry> Slice(long from, int maxEntries, long maxBytes)
+    public IReadOnlyList<LogEntry> Slice(long from, int maxEntries, long maxBytes) =>
+        Slice(from, maxEntries, maxBytes, []);
+
+    /// <summary>The same, but it returns <paramref name="known"/> entries if they are that slice.</summary>
+    internal IReadOnlyList<LogEntry> Slice(long from, int maxEntries, long maxBytes, IReadOnlyList<LogEntry> known)
     {
         var count = 0;
         for (long bytes = 0; count < maxEntries && from + count <= LastIndex; count++)
@@ -109,6 +113,8 @@ public sealed class EntryLog
                 break;
         }
 
+        if (count > 0 && known.Count == count && known[0].Index == from)
+            return known;
         LogEntry[] entries = count == 0 ? [] : new LogEntry[count];
         for (var at = 0; at < count; at++)
             entries[at] = this[from + at];

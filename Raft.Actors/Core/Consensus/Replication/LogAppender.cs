@@ -56,7 +56,7 @@ internal sealed class LogAppender(
         if (ready.Count > 0)
             Append(ready, turn);
         turn.IsWritingBatch = ready.Count == batch.Count;
-        replication.SendEntries(turn);
+        replication.SendEntries(turn, ready);
         foreach (var again in proposals.TakeBack(batch, ready.Count, needed))
             OnPropose(again, turn);
         return true;

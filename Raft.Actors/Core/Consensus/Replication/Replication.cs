@@ -225,16 +225,18 @@ internal sealed class Replication
     }
 
     /// <summary>Sends each follower its missing entries.</summary>
-    public void SendEntries(Turn turn)
+    /// <param name="turn">Gets the messages.</param>
+    /// <param name="batch">The entries that were just appended. Usually they are what each follower lacks.</param>
+    public void SendEntries(Turn turn, IReadOnlyList<LogEntry>? batch = null)
     {
         for (var i = 0; i < _peers.Count; i++)
-            SendEntries(_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i), turn);
+            SendEntries(_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i), turn, batch);
     }
 
     /// <summary>
     /// Sends a follower its missing entries, as many as its window allows. Returns whether it sent any.
     /// </summary>
-    private bool SendEntries(NodeId peer, Progress progress, Turn turn)
+    private bool SendEntries(NodeId peer, Progress progress, Turn turn, IReadOnlyList<LogEntry>? batch = null)
     {
         var (settings, sent) = (_replica.Settings, false);
         if (!_replica.Levels.CanRead(peer))
@@ -245,7 +247,7 @@ internal sealed class Replication
             var prev = progress.Next - 1;
             // A follower that is far behind gets larger batches. Otherwise it could never catch up with a busy leader.
             var most = (int)Math.Clamp((Log.LastIndex - prev) / 8, settings.MaxBatchEntries, int.MaxValue);
-            Send(peer, progress, prev, source.Slice(prev + 1, most, settings.MaxBatchBytes), turn);
+            Send(peer, progress, prev, source.Slice(prev + 1, most, settings.MaxBatchBytes, batch ?? []), turn);
             sent = true;
         }
 

@@ -127,6 +127,9 @@ public sealed class EntryLogSpecs
         var from = _baseIndex + 1 + random.Next(_entries.Count + 1);
         var most = random.Next(8);
         Assert.Equal(_entries.Skip((int)(from - _baseIndex - 1)).Take(most), _log.Slice(from, most, long.MaxValue));
+        Assert.Equal(
+            _log.Slice(from, most, long.MaxValue),
+            _log.Slice(from, most, long.MaxValue, known: [.. _entries.TakeLast(most)]));
         var (index, term) = (_baseIndex - 1 + random.Next(_entries.Count + 3), LastTerm - random.Next(4));
         Assert.Equal(TermAt(index), _log.TermAt(index));
         Assert.Equal(
