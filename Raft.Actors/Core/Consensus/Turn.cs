@@ -125,6 +125,10 @@ internal sealed class Turn
     /// <summary>Whether the turn changes the role.</summary>
     public bool ChangesRole => !ReferenceEquals(Role, _began);
 
+    /// <summary>Whether the turn has left nothing to do, as when it has only queued a proposal.</summary>
+    public bool IsEmpty => (_requests, _promises, _events, _committed, _answers, _reads, _decisions)
+        is (null, null, null, null, null, null, null) && !ChangesRole;
+
     /// <summary>
     /// Whether the journal write in progress contains only a batch of entries: this turn's, or that of the turn which
     /// this one overtakes. Reads do not depend on those entries, and need not wait: see <see cref="Role.DuringWrite"/>.

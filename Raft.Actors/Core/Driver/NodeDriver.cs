@@ -264,7 +264,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void Serve(ClientCall call, ICaller caller)
     {
         if (ServeUnlessDamaged(call, caller) is { } signal)
-            TakeTurn(signal);
+            TakeTurn(signal, isOfClient: true);
         Arm();
     }
 
@@ -272,7 +272,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     /// Carries out a turn in the order that Raft's safety needs: sends the requests, makes the events durable, and only
     /// then sends the promises, applies the committed entries and answers clients.
     /// </summary>
-    private void TakeTurn(Signal signal)
+    private void TakeTurn(Signal signal, bool isOfClient = false)
     {
         if (!Gate.Admits(signal) || _repair.Holds(signal))
             return;
@@ -283,7 +283,11 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         var turn = Role.On(signal, Now);
         _output.UpdateMembers();
         _output.Send(turn.Requests);
-        Save(turn);
+        // The commands of a batch share the end of one turn: that of their flush.
+        if (isOfClient && signal is Propose && turn.IsEmpty)
+            _observer.Queued(turn);
+        else
+            Save(turn);
     }
 
     private void Save(Turn turn)

@@ -46,6 +46,9 @@ internal class TurnObserver
     {
     }
 
+    /// <summary>A turn has only added a proposal to the next batch.</summary>
+    public virtual void Queued(Turn turn) => Ends(turn);
+
     /// <summary>A turn for reads has begun and ended during the write of another turn.</summary>
     public virtual void PassedWrite(Signal signal, Turn turn)
     {

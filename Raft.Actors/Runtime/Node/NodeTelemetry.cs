@@ -113,6 +113,8 @@ internal sealed class NodeTelemetry : TurnObserver
         _outlet.Ends(turn);
     }
 
+    public override void Queued(Turn turn) => Draw(turn);
+
     public override void PassedWrite(Signal signal, Turn turn)
     {
         if (_applyTimes.End() is { } applied)

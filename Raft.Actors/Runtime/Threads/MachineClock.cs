@@ -61,6 +61,7 @@ internal sealed class MachineClock : TimeProvider
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    [SuppressGCTransition]
     private static extern int ClockGetTime(int clock, out TimeSpec time);
 
     [StructLayout(LayoutKind.Sequential)]
