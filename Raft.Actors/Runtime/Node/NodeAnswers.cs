@@ -5,8 +5,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// Sends the answers of a node. A caller in this process gets each answer as it is. For a caller on another machine,
-/// small answers share a message, and <see cref="OutgoingAnswers"/> decides about large ones.
+/// Sends the answers of a node. Small answers to the same caller share a message. For a caller on another machine,
+/// <see cref="OutgoingAnswers"/> decides about large ones.
 /// </summary>
 internal sealed class NodeAnswers
 {
@@ -60,7 +60,7 @@ internal sealed class NodeAnswers
 
         var version = who.IsRemote() ? CallerVersion.Of(call) : CallerVersion.Present;
         var numbered = new ClientReturn(call.Call, CallerVersion.Translate(answer, version)) { ReadsBatches = true };
-        if (version >= CallerVersion.Shared && who.IsRemote() && numbered.PayloadBytes() is { } bytes)
+        if ((who.IsRemote() ? version : call.Version) >= CallerVersion.Shared && numbered.PayloadBytes() is { } bytes)
             _shared.Add(who, numbered, bytes);
         else
             who.Tell(numbered, _node);
