@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime;
 using Raft.Host.Bench;
 
 namespace Raft.Specs.Measure;
@@ -27,8 +28,8 @@ internal static class Callers
     public const string Raw = "write", Typed = "send";
 
     /// <summary>
-    /// The first word of their report: writes, writes in a second, p50 and p99 in ms, failed writes, and the bytes
-    /// that the process has allocated.
+    /// The first word of their report: writes, writes in a second, p50 and p99 in ms, failed writes, the bytes
+    /// that the process has allocated, and the seconds that its JIT compiler has worked.
     /// </summary>
     public const string Report = "wrote";
 
@@ -65,6 +66,7 @@ internal static class Callers
     {
         var (times, failed) = (new LatencyHistogram(), 0);
         var (allocated, clock) = (GC.GetTotalAllocatedBytes(precise: true), Stopwatch.StartNew());
+        var compiled = JitInfo.GetCompilationTime();
         await Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Task.Run(async () =>
         {
             for (var i = caller; clock.Elapsed is var start && start.TotalSeconds < seconds; i += callers)
@@ -82,6 +84,7 @@ internal static class Callers
         })).Append(Task.Delay(TimeSpan.FromSeconds(seconds))));
         return $"{Report} {times.Count} {times.Count / clock.Elapsed.TotalSeconds} "
             + $"{times.Percentile(50).TotalMilliseconds} {times.Percentile(99).TotalMilliseconds} {failed} "
-            + $"{GC.GetTotalAllocatedBytes(precise: true) - allocated}";
+            + $"{GC.GetTotalAllocatedBytes(precise: true) - allocated} "
+            + $"{(JitInfo.GetCompilationTime() - compiled).TotalSeconds}";
     }
 }

@@ -19,7 +19,7 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
     public static readonly string[] Parts = [Quiet, Busy, Sharded];
 
     private const string Own = "raft", Kommander = "kommander", Quiet = "quiet", Busy = "busy", Sharded = "shards";
-    private const int Seconds = 2, WarmUpSeconds = 4, Shards = 32;
+    private const int Seconds = 2, MostWarmUps = 30, Shards = 32;
 
     // What the actor system of AddRaftGroup has.
     private const string Hosted = """
@@ -79,6 +79,25 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
             Thread.SpinWait(1);
     }
 
+    /// <summary>
+    /// A node's code is compiled up to three times, for a minute on two cores. Meanwhile it is slow, and its compiler
+    /// slows down the other libraries too. Few and many callers take different paths.
+    /// </summary>
+    private static async Task WarmUp(Entrant entrant, int[] crowds)
+    {
+        for (var (turn, calm) = (0, 0); calm < 2 * crowds.Length; turn++)
+        {
+            if (turn == MostWarmUps * crowds.Length)
+            {
+                Console.WriteLine($"the compiler of {entrant} is still busy after the warm-up");
+                return;
+            }
+
+            var seen = await entrant.Write(crowds[turn % crowds.Length]);
+            calm = seen.CompiledSeconds < Seconds / 10.0 ? calm + 1 : 0;
+        }
+    }
+
     private async Task Measure(
         int groups, IEnumerable<string> libraries, string[] loads, Func<List<Entrant>, Task> show)
     {
@@ -96,13 +115,9 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
                 await processes.WaitForLeaders((_, _) => { });
             }
 
-            // The JIT compilers of all processes share the cores, and a single caller takes other paths.
-            foreach (var callers in groups == 1 ? new[] { 64, 1, 64, 1 } : [1024, 64, 1024, 64])
-            {
-                foreach (var entrant in entrants)
-                    await entrant.Write(callers, WarmUpSeconds);
-            }
-
+            foreach (var entrant in entrants)
+                await WarmUp(entrant, groups == 1 ? [256, 1] : [1024, 64]);
+            Console.WriteLine($"{groups} {(groups == 1 ? "group" : "groups")}; medians of {rounds} rounds");
             await show(entrants);
         }
         finally
@@ -129,11 +144,11 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
     {
         foreach (var callers in crowds)
         {
-            var seen = entrants.ToDictionary(entrant => entrant, _ => new List<(Rate Rate, double Bytes)>());
+            var seen = entrants.ToDictionary(entrant => entrant, _ => new List<Seen>());
             for (var round = 0; round < rounds; round++)
             {
                 foreach (var entrant in entrants)
-                    seen[entrant].Add(await entrant.Write(callers, Seconds));
+                    seen[entrant].Add(await entrant.Write(callers));
             }
 
             Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when}");
@@ -151,22 +166,24 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         }
     }
 
+    /// <summary>The result of a load in all processes. The CPU time and the bytes are for one write.</summary>
+    private sealed record Seen(Rate Rate, double Bytes, double CompiledSeconds);
+
     /// <summary>A library with one of the loads of <see cref="Callers"/>.</summary>
     private sealed record Entrant(string Library, string Load, GroupProcesses Processes)
     {
         public override string ToString() => $"{Library} {(Load == Callers.Raw ? "raw" : "typed")}";
 
-        /// <summary>Runs the load. The CPU time and the allocated bytes are for one write, in all processes.</summary>
-        public async Task<(Rate Rate, double Bytes)> Write(int callers, int seconds)
+        public async Task<Seen> Write(int callers)
         {
             await Processes.WaitForLeaders((_, _) => { });
             var before = HostProcess.CpuOf(Processes.Running);
-            var reports = await Task.WhenAll(Processes.Running.Select(one => Order(one, $"{callers} {seconds}")));
+            var reports = await Task.WhenAll(Processes.Running.Select(one => Order(one, $"{callers} {Seconds}")));
             var (cpu, writes) = (HostProcess.CpuOf(Processes.Running) - before, reports.Sum(seen => seen[0]));
             var busiest = reports.MaxBy(seen => seen[0])!;
-            return (
+            return new Seen(
                 new Rate(reports.Sum(seen => seen[1]), busiest[2], busiest[3], cpu.TotalMicroseconds / writes),
-                reports.Sum(seen => seen[5]) / writes);
+                reports.Sum(seen => seen[5]) / writes, reports.Sum(seen => seen[6]));
         }
 
         private async Task<List<double>> Order(HostProcess process, string size)
