@@ -30,10 +30,11 @@ internal sealed class Bundles : IExtension
             return;
         SystemDefaults.AddTo(system);
         _mostPayloadBytes = Transport.Of(system).FrameBytes - RaftCodec.FrameOverheadBytes;
-        var dispatcher = NodeThreads.DispatcherOf(system);
-        system.SystemActorOf(Props.Create(() => new BundleReader()).WithDispatcher(dispatcher), BundleReader.Name);
+        system.SystemActorOf(
+            Props.Create(() => new BundleReader()).WithDispatcher(DirectDispatcher.Path), BundleReader.Name);
         _writer = system.SystemActorOf(
-            Props.Create(() => new Writer(this)).WithDispatcher(dispatcher), "raft-bundle-writer");
+            Props.Create(() => new Writer(this)).WithDispatcher(NodeThreads.DispatcherOf(system)),
+            "raft-bundle-writer");
         system.EventStream.Subscribe(_writer, typeof(AssociationEvent));
     }
 
