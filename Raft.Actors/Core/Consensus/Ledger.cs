@@ -90,8 +90,13 @@ public sealed class Ledger
     /// <summary>The index before the entry that raises the log to a feature level, or 0 if it has none.</summary>
     internal long LastIndexBelow(FeatureLevel level)
     {
-        var at = _configurations.FindIndex(one => one.Configuration.Levels.Covers(level));
-        return at > 0 ? _configurations[at].Index - 1 : 0;
+        for (var at = 0; at < _configurations.Count; at++)
+        {
+            if (_configurations[at].Configuration.Levels.Covers(level))
+                return at > 0 ? _configurations[at].Index - 1 : 0;
+        }
+
+        return 0;
     }
 
     /// <summary>The cluster's time at the last entry, in milliseconds.</summary>

@@ -122,11 +122,8 @@ public sealed class SqliteJournal : ActorBase
         }
     }
 
-    private static IEnumerable<IPersistentRepresentation> EventsOf(WriteMessages request) =>
-        request.Messages.OfType<AtomicWrite>().SelectMany(EventsOf);
-
-    private static IImmutableList<IPersistentRepresentation> EventsOf(AtomicWrite write) =>
-        (IImmutableList<IPersistentRepresentation>)write.Payload;
+    private static IImmutableList<IPersistentRepresentation> EventsOf(IPersistentEnvelope envelope) =>
+        envelope is AtomicWrite write ? (IImmutableList<IPersistentRepresentation>)write.Payload : [];
 
     private void Store()
     {
@@ -155,10 +152,13 @@ public sealed class SqliteJournal : ActorBase
         try
         {
             Events.Begin();
-            foreach (var write in writes)
+            foreach (var request in writes)
             {
-                foreach (var e in EventsOf(write))
-                    Events.Insert(e);
+                foreach (var envelope in request.Messages)
+                {
+                    foreach (var e in EventsOf(envelope))
+                        Events.Insert(e);
+                }
             }
 
             return null;
@@ -208,7 +208,7 @@ public sealed class SqliteJournal : ActorBase
         var instance = request.ActorInstanceId;
         object outcome = failure is null
             ? WriteMessagesSuccessful.Instance
-            : new WriteMessagesFailed(failure, EventsOf(request).Count());
+            : new WriteMessagesFailed(failure, request.Messages.Sum(envelope => EventsOf(envelope).Count));
         actor.Tell(outcome, Self);
         foreach (var envelope in request.Messages)
         {
