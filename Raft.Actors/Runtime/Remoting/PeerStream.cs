@@ -14,7 +14,7 @@ internal sealed class PeerStream(Socket socket, bool expectsThread) : NetworkStr
     // The time for which the handshake and the greeting are awaited with timers. A slower connection uses the loop.
     private int _patienceMs = expectsThread && !OperatingSystem.IsWindows() ? 500 : 0;
 
-    /// <summary>Whether a read leaves the event loop's thread. A TLS handshake needs milliseconds, so it must.</summary>
+    /// <summary>Whether a read leaves the event loop's thread, as one of a slow TLS handshake must.</summary>
     public bool Yields { get; set; }
 
     public override int Read(Span<byte> buffer)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
 using Raft.Host.Configuration;
 using Raft.Specs.Processes;
 using Raft.Specs.Released;
@@ -66,10 +67,10 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
                 $"return {typeof(GroupsMember).FullName}.Run(args[0]);",
             ]);
         // All libraries run with the defaults of .NET, and not with the tuning of the raft program.
-        await File.WriteAllTextAsync(Path.ChangeExtension(program, "runtimeconfig.json"), $$"""
-            { "runtimeOptions": { "framework": { "name": "Microsoft.AspNetCore.App", "version": "{{
-                Environment.Version.Major}}.0.0" } } }
-            """);
+        var framework = new { name = "Microsoft.AspNetCore.App", version = $"{Environment.Version.Major}.0.0" };
+        await File.WriteAllTextAsync(
+            Path.ChangeExtension(program, "runtimeconfig.json"),
+            JsonSerializer.Serialize(new { runtimeOptions = new { framework } }));
         return program;
     }
 
