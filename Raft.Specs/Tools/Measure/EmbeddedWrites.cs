@@ -10,17 +10,18 @@ namespace Raft.Specs.Measure;
 
 /// <summary>
 /// <c>./raft measure embedded</c>: callers in a leader's own process write to groups in three processes, without HTTP:
-/// raw bytes, and typed commands that each node applies. Other libraries get the same loads by turns.
+/// raw bytes, and typed commands that each node applies. Other libraries get the same loads by turns. They
+/// run one after the other, because the idle processes of several would take half of a small machine.
 /// </summary>
 /// <param name="others">Some of <see cref="Others"/>.</param>
 /// <param name="rounds">How often each load runs.</param>
 internal sealed class EmbeddedWrites(string[] others, int rounds)
 {
-    public static readonly string[] Others = ["dotnext", Kommander, Release.Last.Version];
-    public static readonly string[] Parts = [Quiet, Busy, Sharded];
+    public static readonly string[] Others = ["dotnext", "kommander", Release.Last.Version];
+    public static readonly string[] Parts = [Typed, Raw, Sharded];
 
-    private const string Own = "raft", Kommander = "kommander", Quiet = "quiet", Busy = "busy", Sharded = "shards";
-    private const int Seconds = 2, MostWarmUps = 30, Shards = 32;
+    private const string Own = "raft", Typed = "typed", Raw = "raw", Sharded = "shards";
+    private const int Seconds = 2, MostWarmUps = 15, Shards = 32;
 
     // What the actor system of AddRaftGroup has.
     private const string Hosted = """
@@ -39,12 +40,12 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         using var folder = TempFolder.Create("embedded");
         foreach (var library in others.Prepend(Own))
             _programs[library] = await Build(library, Path.Combine(folder, library));
-        if (part != Sharded)
-            await Measure(1, _programs.Keys, [Callers.Typed, Callers.Raw], entrants => ShowGroup(part, entrants));
+        if (part is null or Typed)
+            await Measure(1, Callers.Typed, others, [256, 64, 1]);
+        if (part is null or Raw)
+            await Measure(1, Callers.Raw, others, [256, 64, 1]);
         if (part is null or Sharded)
-            await Measure(
-                Shards, _programs.Keys.Where(library => library != "dotnext"), [Callers.Typed],
-                entrants => Show($", {Shards} shards", entrants, 1024, 64));
+            await Measure(Shards, Callers.Typed, [.. others.Except(["dotnext"])], [1024, 64]);
         return 0;
     }
 
@@ -99,71 +100,63 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         }
     }
 
-    private async Task Measure(
-        int groups, IEnumerable<string> libraries, string[] loads, Func<List<Entrant>, Task> show)
+    private async Task Measure(int groups, string load, string[] rivals, int[] crowds)
     {
-        var entrants = new List<Entrant>();
-        try
+        await using var ours = Start(Own, groups, load);
+        var own = new Entrant(Own, load, ours);
+        await WarmUp(own, [crowds[0], crowds[^1]]);
+        if (rivals.Length == 0)
+            await Show([own]);
+        foreach (var rival in rivals)
         {
-            foreach (var (library, load) in libraries.SelectMany(library => loads.Select(load => (library, load))))
-            {
-                // A group of ours has either the store or a RaftMachine. Those of the others take both loads.
-                var processes = IsOurs(library)
-                    ? new(groups, $"{Hosted}typed = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
-                    : entrants.Find(one => one.Library == library)?.Processes
-                        ?? new GroupProcesses(_programs[library], library, groups);
-                entrants.Add(new Entrant(library, load, processes));
-                await processes.WaitForLeaders((_, _) => { });
-            }
+            await using var theirs = Start(rival, groups, load);
+            var other = new Entrant(rival, load, theirs);
+            await WarmUp(other, [crowds[0], crowds[^1]]);
+            // The raw load shows what the commands cost another library.
+            await Show(IsOurs(rival) || load == Callers.Raw || groups > 1
+                ? [own, other]
+                : [own, other, other with { Load = Callers.Raw }]);
+        }
 
+        async Task Show(Entrant[] entrants)
+        {
+            foreach (var callers in crowds)
+                await Compare(groups > 1 ? $", {groups} shards" : "", entrants, callers);
+            if (groups > 1 || load == Callers.Raw)
+                return;
+            using var quiet = new CancellationTokenSource();
+            for (var core = 0; core < Environment.ProcessorCount; core++)
+                new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
+            await Compare(", all cores busy", [.. entrants.Take(2)], 64);
+            await quiet.CancelAsync();
+        }
+    }
+
+    private GroupProcesses Start(string library, int groups, string load) => IsOurs(library)
+        ? new(groups, $"{Hosted}typed = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
+        : new(_programs[library], library, groups);
+
+    /// <summary>Prints medians. Each ratio is of runs in a row, because the speed of the machine changes.</summary>
+    private async Task Compare(string when, Entrant[] entrants, int callers)
+    {
+        var seen = entrants.ToDictionary(entrant => entrant, _ => new List<Seen>());
+        for (var round = 0; round < rounds; round++)
+        {
             foreach (var entrant in entrants)
-                await WarmUp(entrant, groups == 1 ? [256, 1] : [1024, 64]);
-            Console.WriteLine($"{groups} {(groups == 1 ? "group" : "groups")}; medians of {rounds} rounds");
-            await show(entrants);
+                seen[entrant].Add(await entrant.Write(callers));
         }
-        finally
+
+        Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when}");
+        var own = seen[entrants[0]];
+        foreach (var (entrant, runs) in seen)
         {
-            foreach (var processes in entrants.Select(entrant => entrant.Processes).Distinct())
-                await processes.DisposeAsync();
-        }
-    }
-
-    private async Task ShowGroup(string? part, List<Entrant> entrants)
-    {
-        if (part != Busy)
-            await Show("", entrants, 256, 64, 1);
-        if (part == Quiet)
-            return;
-        using var quiet = new CancellationTokenSource();
-        for (var core = 0; core < Environment.ProcessorCount; core++)
-            new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
-        await Show(", all cores busy", entrants, 64);
-        await quiet.CancelAsync();
-    }
-
-    private async Task Show(string when, List<Entrant> entrants, params int[] crowds)
-    {
-        foreach (var callers in crowds)
-        {
-            var seen = entrants.ToDictionary(entrant => entrant, _ => new List<Seen>());
-            for (var round = 0; round < rounds; round++)
-            {
-                foreach (var entrant in entrants)
-                    seen[entrant].Add(await entrant.Write(callers));
-            }
-
-            Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when}");
-            foreach (var (entrant, runs) in seen)
-            {
-                var own = seen[entrants.First(one => one.Load == entrant.Load)];
-                List<double> ratios = [.. own.Zip(runs, (ours, theirs) => ours.Rate.PerSecond / theirs.Rate.PerSecond)];
-                Console.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"  {entrant,-16} {Rate.Median([.. runs.Select(run => run.Rate)])}, "
-                    + $"{Rate.Median(runs.Select(run => run.Bytes)):N0} bytes") + (own == runs ? "" : string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"; {Own} has {Rate.Median(ratios):F2} times that rate ({ratios.Min():F2} to {ratios.Max():F2})")));
-            }
+            List<double> ratios = [.. own.Zip(runs, (ours, theirs) => ours.Rate.PerSecond / theirs.Rate.PerSecond)];
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"  {entrant,-16} {Rate.Median([.. runs.Select(run => run.Rate)])}, "
+                + $"{Rate.Median(runs.Select(run => run.Bytes)):N0} bytes") + (own == runs ? "" : string.Create(
+                CultureInfo.InvariantCulture,
+                $"; {Own} has {Rate.Median(ratios):F2} times that rate ({ratios.Min():F2} to {ratios.Max():F2})")));
         }
     }
 

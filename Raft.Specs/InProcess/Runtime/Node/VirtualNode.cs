@@ -187,10 +187,13 @@ internal sealed class VirtualNode
     public sealed class Reply(Recorder asker, long call)
     {
         /// <summary>The answer, or null if there is none yet.</summary>
-        public object? Answer => asker.Of<ClientReturn>().FirstOrDefault(r => r.Call == call)?.Answer;
+        public object? Answer => Returns.FirstOrDefault()?.Answer;
 
         /// <summary>The number of answers.</summary>
-        public int Count => asker.Of<ClientReturn>().Count(r => r.Call == call);
+        public int Count => Returns.Count();
+
+        private IEnumerable<ClientReturn> Returns => asker.Of<ClientReturn>()
+            .Concat(asker.Of<ReturnBatch>().SelectMany(batch => batch.Returns)).Where(r => r.Call == call);
     }
 
     private sealed class Witness(VirtualNode node) : UntypedActor
