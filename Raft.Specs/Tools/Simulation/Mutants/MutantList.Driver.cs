@@ -12,8 +12,8 @@ internal static partial class MutantList
     [
         // ---- the order of a turn ----
         new("sends promises while the disk writes", nameof(NodeDriver),
-            "_output.Send(turn.Requests); Save(turn);",
-            "_output.Send(turn.Requests); _output.Send(turn.Promises); Save(turn);", "sofa-jraft#1245"),
+            "_output.UpdateMembers(); _output.Send(turn.Requests);",
+            "_output.UpdateMembers(); _output.Send(turn.Requests); _output.Send(turn.Promises);", "sofa-jraft#1245"),
         new("does not write at all", nameof(NodeDriver),
             "        if (_unsaved.Count == 0)\n        {\n            Finish(turn);",
             "        if (_unsaved.Count >= 0)\n        {\n            Finish(turn);"),
