@@ -1,51 +1,78 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.Json;
+using Raft.Host.Configuration;
 using Raft.Specs.Processes;
+using Raft.Specs.Released;
 using Raft.Specs.Tidy;
 
 namespace Raft.Specs.Measure;
 
 /// <summary>
-/// <c>./raft measure embedded</c>: callers in the leader's own process write to a group of three processes, without
-/// HTTP: bytes for the store, and typed commands. Groups of other libraries get the same loads by turns.
+/// <c>./raft measure embedded</c>: callers in a leader's own process write to groups in three processes, without HTTP:
+/// raw bytes, and typed commands that each node applies. Other libraries get the same loads by turns. They
+/// run one after the other, because the idle processes of several would take half of a small machine.
 /// </summary>
-internal static class EmbeddedWrites
+/// <param name="others">Some of <see cref="Others"/>.</param>
+/// <param name="rounds">How often each load runs.</param>
+internal sealed class EmbeddedWrites(string[] others, int rounds)
 {
-    private const int Rounds = 3;
-    private const int Seconds = 2;
-    private const int WarmUpSeconds = 6;
+    public static readonly string[] Others = ["dotnext", "kommander", Release.Last.Version];
+    public static readonly string[] Parts = [Typed, Raw, Sharded];
 
-    /// <summary>Measures this library, and the named ones. Returns the exit code.</summary>
-    public static async Task<int> Run(string[] libraries)
+    private const string Own = "raft", Typed = "typed", Raw = "raw", Sharded = "shards";
+    private const int Seconds = 2, MostWarmUps = 15, Shards = 32;
+
+    // What the actor system of AddRaftGroup has.
+    private const string Hosted = """
+        akka.remote.use-passive-connections = off
+        akka.remote.dot-netty.tcp.transport-class = "Raft.Actors.Remoting.RaftTcpTransport, Raft.Actors"
+
+        """;
+
+    private readonly Dictionary<string, string> _programs = [];
+
+    /// <summary>Measures one part, or with null all. Returns the exit code.</summary>
+    public async Task<int> Run(string? part)
     {
-        var program = libraries.Length > 0 ? await BuildOthers() : "";
-        List<(string Name, GroupProcesses Processes)> groups =
-        [
-            ("raft", new(1, "")), ("typed", new(1, "", isTyped: true)),
-            .. libraries.Select(library => (library, new GroupProcesses(program, library))),
-        ];
-        try
-        {
-            // The JIT compilers of all processes share the cores, and a single caller takes other paths.
-            foreach (var callers in new[] { 64, 1, 64, 1 })
-            {
-                foreach (var (_, processes) in groups)
-                    await Write(processes, callers, WarmUpSeconds);
-            }
+        if (part is not null && !Parts.Contains(part))
+            throw new UsageException($"--part {part}: name one of {string.Join(", ", Parts)}");
+        using var folder = TempFolder.Create("embedded");
+        foreach (var library in others.Prepend(Own))
+            _programs[library] = await Build(library, Path.Combine(folder, library));
+        if (part is null or Typed)
+            await Measure(1, Callers.Typed, others, [256, 64, 1]);
+        if (part is null or Raw)
+            await Measure(1, Callers.Raw, others, [256, 64, 1]);
+        if (part is null or Sharded)
+            await Measure(Shards, Callers.Typed, [.. others.Except(["dotnext"])], [1024, 64]);
+        return 0;
+    }
 
-            await Show("", groups);
-            using var quiet = new CancellationTokenSource();
-            for (var core = 0; core < Environment.ProcessorCount; core++)
-                new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
-            await Show(", all cores busy", groups);
-            await quiet.CancelAsync();
-            return 0;
-        }
-        finally
+    private static bool IsOurs(string library) => library == Own || library == Release.Last.Version;
+
+    private static async Task<string> Build(string library, string folder)
+    {
+        var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure");
+        if (!IsOurs(library))
         {
-            foreach (var (_, processes) in groups)
-                await processes.DisposeAsync();
+            await PackedBuild.Dotnet(Path.Combine(source, "OtherLibraries"), "build", "--configuration", "Release");
+            return Path.Combine(source, "OtherLibraries", "bin", "Release", "net10.0", "OtherLibraries.dll");
         }
+
+        string[] files = ["GroupsMember.cs", "Callers.cs", "../../../Raft.Host/Bench/LatencyHistogram.cs"];
+        var program = (library == Own ? ProductBuild.Present : await Release.Of(library).Build()).Compile(
+            folder, nameof(GroupsMember),
+            [
+                .. files.Select(file => File.ReadAllText(Path.Combine(source, file))),
+                $"return {typeof(GroupsMember).FullName}.Run(args[0]);",
+            ]);
+        // All libraries run with the defaults of .NET, and not with the tuning of the raft program.
+        var framework = new { name = "Microsoft.AspNetCore.App", version = $"{Environment.Version.Major}.0.0" };
+        await File.WriteAllTextAsync(
+            Path.ChangeExtension(program, "runtimeconfig.json"),
+            JsonSerializer.Serialize(new { runtimeOptions = new { framework } }));
+        return program;
     }
 
     private static void Spin(CancellationTokenSource until)
@@ -54,46 +81,121 @@ internal static class EmbeddedWrites
             Thread.SpinWait(1);
     }
 
-    private static async Task<string> BuildOthers()
+    /// <summary>
+    /// A node's code is compiled up to three times, for a minute on two cores. Meanwhile it is slow, and its compiler
+    /// slows down the other libraries too. Few and many callers take different paths.
+    /// </summary>
+    private static async Task WarmUp(Entrant entrant, int[] crowds)
     {
-        var folder = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "OtherLibraries");
-        await PackedBuild.Dotnet(folder, "build", "--configuration", "Release");
-        return Path.Combine(folder, "bin", "Release", "net10.0", "OtherLibraries.dll");
-    }
-
-    private static async Task Show(string when, List<(string Name, GroupProcesses Processes)> groups)
-    {
-        foreach (var callers in new[] { 256, 64, 1 })
+        for (var (turn, calm) = (0, 0); calm < 2 * crowds.Length; turn++)
         {
-            var rates = new List<(string Name, Rate Rate)>();
-            for (var round = 0; round < Rounds; round++)
+            if (turn == MostWarmUps * crowds.Length)
             {
-                foreach (var (name, processes) in groups)
-                    rates.Add((name, await Write(processes, callers, Seconds)));
+                Console.WriteLine($"the compiler of {entrant} is still busy after the warm-up");
+                return;
             }
 
-            Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when} | " + string.Join(
-                " | ", rates.GroupBy(one => one.Name, one => one.Rate)
-                    .Select(library => $"{library.Key} {Rate.Median([.. library])}")));
+            var seen = await entrant.Write(crowds[turn % crowds.Length]);
+            calm = seen.CompiledSeconds < Seconds / 10.0 ? calm + 1 : 0;
         }
     }
 
-    private static async Task<Rate> Write(GroupProcesses processes, int callers, int seconds)
+    private async Task Measure(int groups, string load, string[] rivals, int[] crowds)
     {
-        var leader = processes.Running[Array.IndexOf(await processes.WaitForLeaders((_, _) => { }), 1)];
-        var (known, before) = (leader.Output.Length, HostProcess.CpuOf(processes.Running));
-        leader.Type($"{Callers.Order} {callers} {seconds}");
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+        await using var ours = Start(Own, groups, load);
+        var own = new Entrant(Own, load, ours);
+        await WarmUp(own, [crowds[0], crowds[^1]]);
+        if (rivals.Length == 0)
+            await Show([own]);
+        foreach (var rival in rivals)
         {
-            if (leader.Output[known..].Split('\n').FirstOrDefault(line => line.StartsWith(
-                Callers.Report, StringComparison.Ordinal)) is not { } report)
-                continue;
-            var seen = report.Split(' ')[1..].Select(word => double.Parse(word, CultureInfo.InvariantCulture)).ToList();
-            Assert.True(seen[3] == 0, $"{seen[3]} writes were not committed: {leader.Error}");
-            var cpu = (HostProcess.CpuOf(processes.Running) - before) / (seen[0] * seconds);
-            return new Rate(seen[0], seen[1], seen[2], cpu.TotalMicroseconds);
+            await using var theirs = Start(rival, groups, load);
+            var other = new Entrant(rival, load, theirs);
+            await WarmUp(other, [crowds[0], crowds[^1]]);
+            // The raw load shows what the commands cost another library.
+            await Show(IsOurs(rival) || load == Callers.Raw || groups > 1
+                ? [own, other]
+                : [own, other, other with { Load = Callers.Raw }]);
         }
 
-        throw new TimeoutException($"the callers did not finish: {leader.Error}");
+        async Task Show(Entrant[] entrants)
+        {
+            foreach (var callers in crowds)
+                await Compare(groups > 1 ? $", {groups} shards" : "", entrants, callers);
+            if (groups > 1 || load == Callers.Raw)
+                return;
+            using var quiet = new CancellationTokenSource();
+            for (var core = 0; core < Environment.ProcessorCount; core++)
+                new Thread(() => Spin(quiet)) { IsBackground = true }.Start();
+            await Compare(", all cores busy", [.. entrants.Take(2)], 64);
+            await quiet.CancelAsync();
+        }
+    }
+
+    private GroupProcesses Start(string library, int groups, string load) => IsOurs(library)
+        ? new(groups, $"{Hosted}typed = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
+        : new(_programs[library], library, groups);
+
+    /// <summary>Prints medians. Each ratio is of runs in a row, because the speed of the machine changes.</summary>
+    private async Task Compare(string when, Entrant[] entrants, int callers)
+    {
+        var seen = entrants.ToDictionary(entrant => entrant, _ => new List<Seen>());
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var entrant in entrants)
+                seen[entrant].Add(await entrant.Write(callers));
+        }
+
+        Console.WriteLine($"{callers} {(callers == 1 ? "caller" : "callers")}{when}");
+        var own = seen[entrants[0]];
+        foreach (var (entrant, runs) in seen)
+        {
+            List<double> ratios = [.. own.Zip(runs, (ours, theirs) => ours.Rate.PerSecond / theirs.Rate.PerSecond)];
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"  {entrant,-16} {Rate.Median([.. runs.Select(run => run.Rate)])}, "
+                + $"{Rate.Median(runs.Select(run => run.Bytes)):N0} bytes") + (own == runs ? "" : string.Create(
+                CultureInfo.InvariantCulture,
+                $"; {Own} has {Rate.Median(ratios):F2} times that rate ({ratios.Min():F2} to {ratios.Max():F2})")));
+        }
+    }
+
+    /// <summary>The result of a load in all processes. The CPU time and the bytes are for one write.</summary>
+    private sealed record Seen(Rate Rate, double Bytes, double CompiledSeconds);
+
+    /// <summary>A library with one of the loads of <see cref="Callers"/>.</summary>
+    private sealed record Entrant(string Library, string Load, GroupProcesses Processes)
+    {
+        public override string ToString() => $"{Library} {(Load == Callers.Raw ? "raw" : "typed")}";
+
+        public async Task<Seen> Write(int callers)
+        {
+            await Processes.WaitForLeaders((_, _) => { });
+            var before = HostProcess.CpuOf(Processes.Running);
+            var reports = await Task.WhenAll(Processes.Running.Select(one => Order(one, $"{callers} {Seconds}")));
+            var (cpu, writes) = (HostProcess.CpuOf(Processes.Running) - before, reports.Sum(seen => seen[0]));
+            var busiest = reports.MaxBy(seen => seen[0])!;
+            return new Seen(
+                new Rate(reports.Sum(seen => seen[1]), busiest[2], busiest[3], cpu.TotalMicroseconds / writes),
+                reports.Sum(seen => seen[5]) / writes, reports.Sum(seen => seen[6]));
+        }
+
+        private async Task<List<double>> Order(HostProcess process, string size)
+        {
+            var known = process.Output.Length;
+            process.Type($"{Load} {size}");
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed < ProcessCluster.MaxWait; await Task.Delay(50))
+            {
+                if (process.Output[known..].Split('\n').FirstOrDefault(line => line.StartsWith(
+                    Callers.Report, StringComparison.Ordinal)) is not { } report)
+                    continue;
+                List<double> seen =
+                    [.. report.Split(' ')[1..].Select(word => double.Parse(word, CultureInfo.InvariantCulture))];
+                Assert.True(seen[4] == 0, $"{seen[4]} writes of {this} were not committed: {process.Error}");
+                return seen;
+            }
+
+            throw new TimeoutException($"the callers of {this} did not finish: {process.Error}");
+        }
     }
 }
