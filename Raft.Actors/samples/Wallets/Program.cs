@@ -3,7 +3,6 @@ using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.AspNetCore.Authentication;
-using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Wallets;

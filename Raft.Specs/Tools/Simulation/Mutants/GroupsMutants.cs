@@ -24,7 +24,7 @@ internal static class GroupsMutants
         new("shard restore: an earlier restore is looked for only before the stop", nameof(ShardRestoreDriver),
             "WhyNotAgain(stopped.Values)", "WhyNotAgain([])"),
         new("shard restore: a replica is deleted before it is copied", nameof(ReplicaSteps),
-            "await replica.AwaitEnd()", "await replica.AwaitEnd(); await replica.Delete()"),
+            "var folder = await", "await replica.Delete(); var folder = await"),
         new("shard restore: a disk is emptied before it is marked", nameof(ReplicaSteps),
             "await replica.Mark()", "await replica.Delete(); await replica.Forget(); await replica.Mark()"),
     }.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(ShardRestoreSpecs) });

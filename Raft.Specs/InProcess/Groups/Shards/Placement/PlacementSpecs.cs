@@ -6,7 +6,6 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Specs.Host;
 using Shop;
 
 namespace Raft.Specs.Embedding.Admin;
