@@ -65,7 +65,8 @@ internal sealed class HostedGroup(
     /// <summary>Waits until the started node has read its disk. It fails with the reason if the node cannot.</summary>
     public async Task WhenRecovered()
     {
-        var end = await Task.WhenAny(_group!.Link.Started, _group.Stopped).ConfigureAwait(false);
+        var end = await Task.WhenAny(_group!.Link.Started, _group.Stopped, _group.Placed?.WhenHolding ?? _group.Stopped)
+            .ConfigureAwait(false);
         if (!_group.Link.IsMovedShard)
             await end.ConfigureAwait(false);
     }

@@ -14,7 +14,7 @@ internal sealed class StatusVerb : ClientVerb
 {
     private const int WideEnough = 110;
 
-    private readonly Option<string?> _key = new("--key")
+    private readonly Option<string?> _shardOf = new("--shard-of")
     {
         Description = "For a set of shards: print only the shard that owns this key, its leader and its hosts",
         HelpName = "KEY",
@@ -28,8 +28,8 @@ internal sealed class StatusVerb : ClientVerb
             "raft status",
             "raft status --json",
             "raft status --nodes https://shop/raft --group bank   # a group of an application, or its shards",
-            "raft status --nodes https://shop/raft --group bank --key ana   # the shard of a key",
-            "until raft status; do sleep 1; done   # wait for a leader") => Add(_key);
+            "raft status --nodes https://shop/raft --group bank --shard-of ana   # the shard of a key",
+            "until raft status; do sleep 1; done   # wait for a leader") => Add(_shardOf);
 
     protected override bool IsForAnyGroup => true;
 
@@ -40,8 +40,8 @@ internal sealed class StatusVerb : ClientVerb
         using var cluster = Cluster(line);
         if (Set is { } set)
             return await ShowSet(line, set, cluster, cancel);
-        if (line.GetValue(_key) is not null)
-            throw new Configuration.UsageException("--key is for a set of shards: name one with --group");
+        if (line.GetValue(_shardOf) is not null)
+            throw new Configuration.UsageException("--shard-of is for a set of shards: name one with --group");
         var view = await cluster.GetProblems(cancel);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(Json(view.Nodes, view.Problems));
@@ -75,7 +75,7 @@ internal sealed class StatusVerb : ClientVerb
         var (status, refusal) = await set.Status(cluster, new ShardProgress(line, "asked", set.Count).Report, cancel);
         if (status is null)
             return Fail(line, refusal!);
-        if (line.GetValue(_key) is { } key)
+        if (line.GetValue(_shardOf) is { } key)
             return ShowShard(line, status.Items[Actors.Client.ShardedClient.ShardOf(key, set.Count)]);
         if (WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(

@@ -32,6 +32,10 @@ internal sealed class SetRecovery(
 
     private StoppedNode Plan => offline.Plan;
 
+    private string AboutTheOthers => Lost is null
+        ? "Never start one of these nodes again with its old data"
+        : "These hosts must not run with their old data where the others cannot reach them";
+
     private TextWriter Error => line.InvocationConfiguration.Error;
 
     /// <summary>The positions, from 0, of a list of shards such as <c>1-4,7</c>; null if it is no such list.</summary>
@@ -148,7 +152,7 @@ internal sealed class SetRecovery(
         Each continues with the log that {Plan.Name} has in {Plan.Folder}, as listed above.
         Entries that only the other nodes have are lost, also committed ones.
         Never do this for a shard while a majority of its voters can start again.
-        Never start one of these nodes again with its old data: {string.Join(
+        {AboutTheOthers}: {string.Join(
             ", ", shards.SelectMany(shard => shard.Members).Distinct().Where(IsLost))}.
         The new members: {OfflineOptions.Describe(members)}.
         """));

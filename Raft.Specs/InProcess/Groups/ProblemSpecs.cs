@@ -24,7 +24,12 @@ public sealed class ProblemSpecs : IDisposable
 {
     private readonly MetricsText _metrics = new(NodeMetrics.MeterName);
 
-    public static TheoryData<string> Codes => [.. Enum.GetValues<ProblemCode>().Select(code => code.Name())];
+    public static TheoryData<string> Codes =>
+        [.. Enum.GetValues<ProblemCode>().Except(OfSets).Select(code => code.Name())];
+
+    /// <summary>A group cannot have these. The specs and the simulation of placement cause and cure them.</summary>
+    private static ProblemCode[] OfSets =>
+        [ProblemCode.ShardMissing, ProblemCode.ZoneSilent, ProblemCode.TooFewReplicas, ProblemCode.PlacementBlocked];
 
     public void Dispose() => _metrics.Dispose();
 

@@ -98,6 +98,7 @@ internal sealed class PlacementHost(
             Summary = problems.Summary(),
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
+            IsHolding = Own(set, own, NodeStage.Waiting).Any(one => IsHeld(set, one, own)),
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
@@ -165,10 +166,9 @@ internal sealed class PlacementHost(
 
     private void RecordOwnLeaders(SetView set, HostFacts own)
     {
-        var hasJoined = _record.IsPlaced || own.Cluster.Count > 0;
         foreach (var shard in set.Shards.Where(one => one.Replicas.GetValueOrDefault(settings.Node)?.Lead is not null))
         {
-            if (HistoryRules.EntryOf(set, shard, own.Replicas[shard.Index], hasJoined) is { } entry)
+            if (HistoryRules.EntryOf(set, shard, own.Replicas[shard.Index], HasJoined(own)) is { } entry)
                 _record.Merge(entry);
         }
     }
@@ -234,15 +234,16 @@ internal sealed class PlacementHost(
     /// A host that was given up has other shards too, so an operator will start it again. Its replicas wait until it
     /// has heard whether their histories still count, or they could acknowledge writes that nobody will read.
     /// </summary>
-    private bool MayStart(SetView set, ShardView shard, HostFacts own, TimeSpan now)
-    {
-        var replica = own.Replicas[shard.Index];
-        // A folder that a restore has made knows no hosts, until Akka.Cluster names them.
-        var hasHeardAll = set.Hosts.All(host => host.IsLive || host.IsRemoved || host.Entry.Version == 0)
-            && (!replica.IsUnjoined || _record.IsPlaced || (own.Cluster.Count > 0 && set.Unnamed.Count == 0));
-        return !IsOutdated(shard) && (replica.LastIndex == 0 || shard.Leader is not null || hasHeardAll
+    private bool MayStart(SetView set, ShardView shard, HostFacts own, TimeSpan now) =>
+        !IsOutdated(shard) && !IsHeld(set, shard, own)
+        && (own.Replicas[shard.Index].LastIndex == 0 || shard.Leader is not null
+            || set.Hosts.All(host => host.IsLive || host.IsRemoved || host.Entry.Version == 0)
             || now - startedAt >= settings.StartLimit);
-    }
+
+    private bool IsHeld(SetView set, ShardView shard, HostFacts own) =>
+        HistoryRules.MustWait(set, shard, own.Replicas[shard.Index], HasJoined(own));
+
+    private bool HasJoined(HostFacts own) => _record.IsPlaced || own.Cluster.Count > 0;
 
     private List<int> Released(SetView set, HostFacts own, bool mayChange, TimeSpan now)
     {

@@ -84,7 +84,15 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     private Symptom? Outage(ShardView shard, bool isElsewhere)
     {
         var silent = shard.Members.Members.Keys.Where(member => !set[member].IsLive).ToList();
-        if (shard.Replicas.Values.Any(one => one.Has(ReplicaTraits.HasData) && shard.IsCurrent(one)))
+        var hasData = shard.Replicas.Values.Any(one => one.Has(ReplicaTraits.HasData) && shard.IsCurrent(one));
+        var emptied = shard.Members.Voters.Where(one => set[one].IsLive && !shard.Replicas.ContainsKey(one)).ToList();
+        if (hasData && 2 * emptied.Count >= shard.Members.Voters.Count && emptied.Count > 0)
+            return new(ProblemCode.NoLeader, null, $"{Names(emptied)} run, but have lost their data of the shard.")
+            {
+                Advice = "Check their volumes. Only if the data is gone, stop the other hosts, and run on each: raft "
+                    + $"recover --config FILE --group {set.Settings.Set} --without {string.Join(',', emptied)}",
+            };
+        if (hasData)
             return !isElsewhere ? null : new(
                 ProblemCode.NoLeader, null,
                 "The shard has no leader that serves" + (silent.Count > 0 ? $", and lacks {Names(silent)}." : "."))

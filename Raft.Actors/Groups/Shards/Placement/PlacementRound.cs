@@ -30,6 +30,9 @@ internal sealed record PlacementRound(SetView View, PlacementPlan Plan, HostRepo
     /// <summary>The shards whose waiting nodes may take a role.</summary>
     public required IReadOnlyList<int> Admitted { get; init; }
 
+    /// <summary>Whether a restored or recovered node waits for the other hosts, which can take an operator.</summary>
+    public required bool IsHolding { get; init; }
+
     /// <summary>
     /// The shards whose nodes must stop and keep their data, because a later history has replaced it.
     /// </summary>

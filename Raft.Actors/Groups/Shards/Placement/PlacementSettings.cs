@@ -19,6 +19,9 @@ internal sealed record PlacementSettings(string Set, int Shards, string ClusterI
     /// <summary>Whether this is the one host that founds shards: <c>raft.autopilot.founder</c>.</summary>
     public bool IsFounder { get; init; }
 
+    /// <summary>Whether <c>raft.autopilot.bootstrap-expect</c> is 1, as in the drill of a restore.</summary>
+    public bool ExpectsNoOther { get; init; }
+
     /// <summary>The time between two reports.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 

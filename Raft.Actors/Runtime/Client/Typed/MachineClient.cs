@@ -103,7 +103,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var client = route.Any();
         var feed = (route.HasFeed ? client.Link?.States : null) ?? throw NoFeed();
         var link = client.Link!;
-        if (link.Sight?.Invoke().IsElsewhere == true)
+        if (HasMoved())
             throw Moved(client.Group);
         // While the application stops, a reader that opens the feed again gets the present state and a short life.
         // So its loop does not spin, and its view follows the writes of the last requests.
@@ -112,8 +112,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             yield break;
         using var reader = feed.Open(Machine);
         // A replica that has moved gets no more entries, and may run for long before it is erased.
-        using var watch = link.Sight is { } sight
-            ? client.Time.CreateTimer(_ => reader.EndIf(sight().IsElsewhere), null, MoveCheck, MoveCheck)
+        using var watch = link.Sight is not null
+            ? client.Time.CreateTimer(_ => reader.EndIf(HasMoved()), null, MoveCheck, MoveCheck)
             : null;
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
             yield return change;
@@ -121,6 +121,9 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             throw Moved(client.Group);
         if (late is not null)
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
+
+        // A host learns only in its next round that its new leader is the shard's.
+        bool HasMoved() => link.Sight?.Invoke().IsElsewhere == true && !link.Role.IsLeader;
     }
 
     private static InvalidOperationException Moved(string shard) =>

@@ -14,8 +14,6 @@ internal static class PlacementMutants
     [
         new("a shard is founded or restored while silent hosts may have it", nameof(HistoryRules),
             "!host.IsLive && !host.IsRemoved", "!host.IsLive && !host.IsRemoved && host.IsLive"),
-        new("two restores of a shard both get members", nameof(HistoryRules),
-            "host => host != restored", "host => host != host"),
         new("a needless restore waits for its shard to fail", nameof(HistoryRules),
             "shard.Replicas[host].Start + 1", "0L"),
         new("a shard that is restored to serve alone replaces the real one", nameof(OwnReplica),
@@ -46,6 +44,7 @@ internal static class PlacementMutants
 
     private static Mutant[] OfAHost =>
     [
+        new("two restores of a shard both start", nameof(HistoryRules), "host => host != restored", "host => false"),
         new("an emptied node votes", nameof(ShardSight), "is AppendEntries or InstallSnapshot", "is not null"),
         new("an empty node follows an earlier leader", nameof(ShardSight), ">= entry.Term", ">= 0"),
         new("a successor is activated before all hosts have it", nameof(FeatureLevels),

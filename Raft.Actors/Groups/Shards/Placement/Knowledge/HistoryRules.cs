@@ -32,6 +32,20 @@ internal static class HistoryRules
             : entry;
     }
 
+    /// <summary>
+    /// Whether a restored or recovered node must not take a role yet. It would lead at once, run the effects and the
+    /// leader's services of its old state, and acknowledge writes if it was told to serve alone. Only a drill may.
+    /// </summary>
+    public static bool MustWait(SetView set, ShardView shard, OwnReplica own, bool hasJoined)
+    {
+        var self = set.Settings.Node;
+        if (!own.IsUnjoined || !own.Members.IsVoter(self)
+            || (shard.Entry is { History: not 0 } && shard.IsCurrent(shard.Replicas[self])))
+            return false;
+        var isDrill = set.Settings.ExpectsNoOther && shard.Entry is null && set.Cluster.Count <= 1;
+        return !isDrill && (!hasJoined || WhyNotYet(set, shard, self) is not null);
+    }
+
     /// <summary>The entry with which an operator's order gives up the data of a shard.</summary>
     public static ShardEntry GivenUp(ShardEntry entry) =>
         new(entry.Shard, entry.Rank + 1, 0, ClusterConfiguration.Empty);
@@ -56,7 +70,8 @@ internal static class HistoryRules
         if (OtherMajority(set, shard, restored) is [_, ..] majority)
             return $"{string.Join(", ", majority)} are a majority of its earlier history, which goes on";
         var needed = Quorum.Majority(set.Settings.Replicas);
-        return set.Hosts.Count(host => host.IsLive) < needed ? $"it needs {needed} hosts. Start more"
+        return set.Hosts.Count(host => host.IsLive) < needed
+                ? $"it needs {needed} hosts. Start more, or for a drill set raft.autopilot.bootstrap-expect = 1"
             : !set[restored].Report!.IsSteady ? $"{restored} has just started"
             : null;
     }
@@ -108,7 +123,8 @@ internal static class HistoryRules
         if (set.Unnamed is [var address, ..])
             return $"the member of Akka.Cluster at {address} has not said yet what it has. Check that it runs the set "
                 + "with raft.autopilot.replicas and the same raft.secret";
-        return shard.Replicas.Where(held => held.Value.Has(ReplicaTraits.Starting))
+        return shard.Replicas
+            .Where(held => held.Value.Has(ReplicaTraits.Starting) && !held.Value.Has(ReplicaTraits.Unjoined))
             .Select(held => $"{held.Key} is still reading its disk").FirstOrDefault();
     }
 

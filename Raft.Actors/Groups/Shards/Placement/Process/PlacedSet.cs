@@ -25,6 +25,7 @@ internal sealed class PlacedSet
     private readonly ConcurrentDictionary<int, TaskCompletionSource<bool>> _waiting = [];
     private readonly TimeProvider _time;
     private readonly IActorRef _actor;
+    private readonly TaskCompletionSource<bool> _holds;
     private volatile PlacementRound? _latest;
 
     /// <exception cref="RaftConfigException">The other settings do not allow placement.</exception>
@@ -42,12 +43,14 @@ internal sealed class PlacedSet
         Settings = new(any.Name, any.Count, node.ClusterId, self)
         {
             IsFounder = self.Address == autopilot.Founder,
+            ExpectsNoOther = autopilot.BootstrapExpect == 1,
             Interval = autopilot.Interval,
             ReportLife = answersWithin > rounds ? answersWithin : rounds,
             Stabilisation = autopilot.Stabilisation,
             DeadServer = autopilot.DeadServer,
         };
         (Node, Autopilot, _time) = (node, autopilot with { BootstrapExpect = node.Replicas }, SystemTime.Of(system));
+        _holds = _time.NewSource<bool>();
         _actor = system.ActorOf(PlacementActor.Props(this, system), PlacementActor.NameOf(any.Name));
         var set = this;
         system.ActorOf(Props.Create(() => new BackupSource(set)), BackupSource.NameOf(any.Name));
@@ -62,6 +65,9 @@ internal sealed class PlacedSet
 
     /// <summary>What this host has concluded last, or null before its first round.</summary>
     public PlacementRound? Latest => _latest;
+
+    /// <summary>See <see cref="PlacementRound.IsHolding"/>. The application must start meanwhile, to say why.</summary>
+    public Task WhenHolding => _holds.Task;
 
     /// <summary>Gives a node what its host knows, and makes it wait for the host's permission to take a role.</summary>
     public NodeSetup AddTo(NodeSetup setup)
@@ -87,6 +93,8 @@ internal sealed class PlacedSet
     public void Show(PlacementRound round)
     {
         _latest = round;
+        if (round.IsHolding)
+            _holds.TrySetResult(true);
         foreach (var shard in round.Admitted)
             _waiting.GetValueOrDefault(shard)?.TrySetResult(true);
     }

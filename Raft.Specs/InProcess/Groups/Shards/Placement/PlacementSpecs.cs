@@ -37,7 +37,7 @@ public sealed class PlacementSpecs
         foreach (var account in bank.Accounts)
             Assert.Equal(12, await shards.For(account).For<Bank>().Send(new Deposit(account, 1)));
 
-        var owner = (await bank.Online(0, "status", "--key", bank.Accounts[2])).Output.TrimEnd().Split('\t');
+        var owner = (await bank.Online(0, "status", "--shard-of", bank.Accounts[2])).Output.TrimEnd().Split('\t');
         Assert.Equal(("bank-3", string.Join(',', bank.HostsOf(2).Select(host => $"n{host}"))), (owner[0], owner[2]));
     }
 

@@ -23,7 +23,7 @@ internal sealed class PlacedWrites(PlacedWorld world)
             return;
         foreach (var (shard, site) in world.Sites.Index())
         {
-            foreach (var server in site.Servers.Where(one => one.Node.Role?.Kind == NodeRole.Leader && !IsDrill(one)))
+            foreach (var server in site.Servers.Where(one => one.Node.Role?.Kind == NodeRole.Leader))
                 Send(shard, server, _number += 6);      // see RegisterMachine.LevelOf
             CheckIsReported(shard);
         }
@@ -58,13 +58,6 @@ internal sealed class PlacedWrites(PlacedWorld world)
             && leader.State.Includes(_shards[shard].Latest))
             throw new CheckFailed($"{server.Id} erases shard {shard + 1}, but is in {members}");
     }
-
-    /// <summary>
-    /// Whether an operator has told a node to serve alone. Its host sends its clients to the real shard.
-    /// </summary>
-    private bool IsDrill(Server server) =>
-        server.Ledger.Configuration is { Voters.Count: 1, AwaitedVoters: 0 } && world[server.Id] is var host
-        && host.SightOf(host.Replicas.Index().First(one => one.Item.Server == server).Index).IsElsewhere;
 
     private void Send(int shard, Server server, long number) => server.Node.Ask(
         new ClientCall(1, new ClientCommand(new RegisterCommand(number, number, Key, number).ToBytes()), 0, true),

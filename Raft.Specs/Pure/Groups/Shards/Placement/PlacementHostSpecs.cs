@@ -112,6 +112,28 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void A_restored_replica_takes_no_role_beside_its_shard_or_a_rival_and_alone_only_in_a_drill()
+    {
+        var restored = new OwnReplica(NodeStage.Waiting, MembersOf("d").In(1).From(new(0, 99), 0), 9);
+        var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
+        Assert.All(Rounds(30, set, host, restored), round => Assert.Empty(round.Admitted));
+
+        foreach (var other in "abc")
+            set.Report(other, report => report with { Replicas = [] });
+        set.Report('a', report => report with { Replicas = [restored.Report(0, _ => false) with { Epoch = 2 }] });
+        Assert.Empty(Rounds(1, set, host, restored)[0].Admitted);
+
+        set.Report('a', report => report with { Replicas = [] });
+        Assert.Equal([0], Rounds(1, set, host, restored)[0].Admitted);
+
+        Assert.Empty(Alone(set.SettingsOf('d')).Admitted);
+        Assert.Equal([0], Alone(set.SettingsOf('d') with { ExpectsNoOther = true }).Admitted);
+
+        PlacementRound Alone(PlacementSettings settings) => new PlacementHost(settings, null, 1, TimeSpan.Zero)
+            .Round(new([restored], ["d:1"], default, null, 0, 0), TimeSpan.FromHours(1));
+    }
+
+    [Fact]
     public void The_record_is_the_same_in_whatever_order_it_is_heard()
     {
         var set = new SetSketch("abc", "abc");

@@ -101,6 +101,22 @@ public sealed class PlacementPlanSpecs
             Id('c'));
     }
 
+    [Theory]
+    [InlineData("ab", "too-few-replicas")]
+    [InlineData("abc", "placement-blocked")]
+    public void A_repair_or_a_drain_without_room_is_a_problem_until_a_host_has_some(string voters, string code)
+    {
+        var set = new SetSketch("abcd", voters).Remove('c').Report('d', report => report with { DiskRoom = 0 });
+        Assert.Equal([code], Problems());
+
+        set.Report('d', report => report with { DiskRoom = ShardBytes });
+
+        Assert.Empty(Problems());
+
+        IEnumerable<string> Problems() => new PlacementProblems(set.View, PlacementPlan.Of(set.View), blocked: null)
+            .Of(set.View.Shards[0], isElsewhere: true, isDown: false).Select(symptom => symptom.Code.Name());
+    }
+
     [Fact]
     public void The_priorities_that_a_user_has_set_stay()
     {
