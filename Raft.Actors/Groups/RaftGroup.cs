@@ -101,6 +101,9 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The placement of its set, or null.</summary>
     internal Placement.PlacedSet? Placed => RaftGroups.Get(System).PlacementOf(Link.Shard?.Name);
 
+    /// <summary>Whether the node has read its disk, and waits for placement's permission. It answers nothing.</summary>
+    internal bool IsHeldByPlacement => Placed?.IsWaiting(Link.Shard!.Index) == true;
+
     /// <summary>What the node shows to this process.</summary>
     internal Actors.Node.NodeLink Link => Own.Link;
 

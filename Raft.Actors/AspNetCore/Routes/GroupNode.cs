@@ -42,7 +42,9 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
     {
         try
         {
-            return await client.Status(StatusTimeout, cancel);
+            return client.Link is not null && group.IsHeldByPlacement
+                ? group.KnownStatus()
+                : await client.Status(StatusTimeout, cancel);
         }
         catch (TimeoutException)
         {

@@ -125,8 +125,8 @@ internal sealed class Turn
     /// <summary>Whether the turn changes the role.</summary>
     public bool ChangesRole => !ReferenceEquals(Role, _began);
 
-    /// <summary>Whether the turn has left nothing to do, as when it has only queued a proposal.</summary>
-    public bool IsEmpty => (_requests, _promises, _events, _committed, _answers, _reads, _decisions)
+    /// <summary>For the turn of a proposal: whether it has only queued that, and left nothing to do.</summary>
+    public bool HasOnlyQueued => (_requests, _promises, _events, _committed, _answers, _reads, _decisions)
         is (null, null, null, null, null, null, null) && !ChangesRole;
 
     /// <summary>

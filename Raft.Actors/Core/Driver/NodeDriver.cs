@@ -284,7 +284,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _output.UpdateMembers();
         _output.Send(turn.Requests);
         // The commands of a batch share the end of one turn: that of their flush.
-        if (isOfClient && signal is Propose && turn.IsEmpty)
+        if (isOfClient && signal is Propose && turn.HasOnlyQueued)
             _observer.Queued(turn);
         else
             Save(turn);

@@ -10,9 +10,9 @@ internal static class ActorPlace
 }
 
 /// <summary>
-/// The calls or answers that an actor sends to other machines at about the same time. Those for the same receiver share
-/// a message: for Akka.Remote a message with many calls costs nearly the same as a message with one. Within a process
-/// this is no use, because there the receiver starts with the first item while the sender prepares the next one.
+/// The calls or answers that an actor sends at about the same time. Those for the same receiver share a message,
+/// because one with many calls costs nearly the same as one with a single call. In return, an answer waits until its
+/// node has handled the inputs that were queued with it.
 /// </summary>
 /// <typeparam name="TReceiver">Identifies a receiver.</typeparam>
 /// <typeparam name="T">A call or an answer.</typeparam>

@@ -71,7 +71,8 @@ public abstract class RaftMachine : IObjectMachine
     {
         ArgumentNullException.ThrowIfNull(initial);
         Handlers.CheckFields(GetType());
-        _hasEstimate = GetType().GetProperties(BindingFlags.Instance | BindingFlags.NonPublic)
+        // F# makes every override public.
+        _hasEstimate = GetType().GetProperties(BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)
             .Any(own => own.Name == nameof(EstimatedBytes) && own.DeclaringType != typeof(RaftMachine));
         Core = new MachineCore(new Handlers(TypedBytes.ForStorable(json), state), initial);
     }

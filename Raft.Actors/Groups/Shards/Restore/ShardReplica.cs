@@ -65,7 +65,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
 
     public string? WhyUnfit(int backupLevel)
     {
-        if (shard.Link.Members is null && !IsStopped)
+        if (shard.Link.Members is null && !IsStopped && !shard.IsHeldByPlacement)
             return "it is still reading its disk, so try again when it has started";
         ReplicaCopy.CheckSpace(folder, _id);
         return WhyCannotOpen(MachineOf(shard), backupLevel);

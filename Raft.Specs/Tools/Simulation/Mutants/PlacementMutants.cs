@@ -20,11 +20,8 @@ internal static class PlacementMutants
             "Members.Voters.Count == 1", "Members.Voters.Count < 0"),
         new("an old majority goes on", nameof(PlacementHost),
             "&& shard.IsOutdated(replica)", "&& shard.IsOutdated(replica) && false"),
-        new("an old majority starts before it has heard the others", nameof(PlacementHost),
-            "now - startedAt >= settings.StartLimit", "now >= startedAt"),
         new("a host is dead as soon as it is silent", nameof(HostWatch), ">= settings.DeadServer", ">= TimeSpan.Zero"),
         new("a silent zone is rebuilt in the others", nameof(HostWatch), "&& zones.Contains(host.Zone) &&", "&&"),
-        new("a host whose release is refused counts as dead", nameof(HostWatch), "&& !host.IsRefused", ""),
         new("a host without room gets replicas", nameof(HostLoads), "&& HasRoom(shard, node)", ""),
         new("a shard whose hosts are down is no problem", nameof(PlacementProblems), "isDown &&", "isDown && false &&"),
         new("a lost disk is not rebuilt", nameof(OwnReplica), "code == ProblemCode.DiskLost", "false"),
@@ -45,6 +42,9 @@ internal static class PlacementMutants
     private static Mutant[] OfAHost =>
     [
         new("two restores of a shard both start", nameof(HistoryRules), "host => host != restored", "host => false"),
+        new("an old majority starts before it has heard the others", nameof(PlacementHost),
+            "now - startedAt >= settings.StartLimit", "now >= startedAt"),
+        new("a host whose release is refused counts as dead", nameof(HostWatch), "&& !host.IsRefused", ""),
         new("an emptied node votes", nameof(ShardSight), "is AppendEntries or InstallSnapshot", "is not null"),
         new("an empty node follows an earlier leader", nameof(ShardSight), ">= entry.Term", ">= 0"),
         new("a successor is activated before all hosts have it", nameof(FeatureLevels),

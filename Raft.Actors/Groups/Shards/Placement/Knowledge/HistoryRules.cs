@@ -42,9 +42,12 @@ internal static class HistoryRules
         if (!own.IsUnjoined || !own.Members.IsVoter(self)
             || (shard.Entry is { History: not 0 } && shard.IsCurrent(shard.Replicas[self])))
             return false;
-        var isDrill = set.Settings.ExpectsNoOther && shard.Entry is null && set.Cluster.Count <= 1;
-        return !isDrill && (!hasJoined || WhyNotYet(set, shard, self) is not null);
+        return !IsDrill(set, shard) && (!hasJoined || WhyNotYet(set, shard, self) is not null);
     }
+
+    /// <summary>Whether this host was set up to practise a restore, and knows of no other one.</summary>
+    public static bool IsDrill(SetView set, ShardView shard) =>
+        set.Settings.ExpectsNoOther && shard.Entry is null && set.Cluster.Count == 1;
 
     /// <summary>The entry with which an operator's order gives up the data of a shard.</summary>
     public static ShardEntry GivenUp(ShardEntry entry) =>
@@ -70,8 +73,7 @@ internal static class HistoryRules
         if (OtherMajority(set, shard, restored) is [_, ..] majority)
             return $"{string.Join(", ", majority)} are a majority of its earlier history, which goes on";
         var needed = Quorum.Majority(set.Settings.Replicas);
-        return set.Hosts.Count(host => host.IsLive) < needed
-                ? $"it needs {needed} hosts. Start more, or for a drill set raft.autopilot.bootstrap-expect = 1"
+        return set.Hosts.Count(host => host.IsLive) < needed ? $"it needs {needed} hosts. Start more"
             : !set[restored].Report!.IsSteady ? $"{restored} has just started"
             : null;
     }

@@ -213,7 +213,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
 
     private void SetAsideStopped()
     {
-        world.Await("all shards", checks.WhyFragile);
+        // If all spare hosts keep a stopped copy, a shard gets its last voter only afterwards.
+        world.Await("all shards", () => LacksHosts() ? null : checks.WhyFragile());
         foreach (var (host, shard) in world.Running.SelectMany(one => checks.Shards.Select(at => (one, at))).ToList())
         {
             world.Await($"the node of {host.Id}", () => host.Replicas[shard].Describe().Stage
@@ -221,5 +222,8 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
             if (host.Replicas[shard].Describe().Stage == NodeStage.Stopped)
                 command.SetAside(host, shard);
         }
+
+        bool LacksHosts() => world.Running.All(
+            host => host.Latest?.Plan.Waits.Any(wait => wait.Problem == ProblemCode.TooFewReplicas) == true);
     }
 }

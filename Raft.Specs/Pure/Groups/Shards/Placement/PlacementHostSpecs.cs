@@ -134,6 +134,30 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void A_starting_host_waits_for_silent_ones_that_may_have_replaced_its_history()
+    {
+        var set = new SetSketch("abcd", "abd");
+        var host = new PlacementHost(set.SettingsOf('d'), new('d', [.. set.Hosts], set.Entries), 1, TimeSpan.Zero);
+        var own = new HostFacts([new(NodeStage.Waiting, MembersOf("abd"), 9, History)], [], default, null, 0, 0);
+
+        Assert.Empty(host.Round(own, TimeSpan.FromSeconds(9)).Admitted);
+        Assert.Equal([0], host.Round(own, TimeSpan.FromSeconds(10)).Admitted);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_silent_host_is_dead_after_a_while_unless_its_release_was_refused(bool isRefused)
+    {
+        var (set, host) = Start(new SetSketch("abcde", "abe"), 'd');
+        set.Host('e', one => one with { Entry = one.Entry with { IsRefused = isRefused } });
+
+        var late = Rounds(700, set, host, new(NodeStage.Running, ClusterConfiguration.Empty))[^1];
+
+        Assert.Equal(!isRefused, late.View[Id('e')].IsDead);
+    }
+
+    [Fact]
     public void The_record_is_the_same_in_whatever_order_it_is_heard()
     {
         var set = new SetSketch("abc", "abc");
