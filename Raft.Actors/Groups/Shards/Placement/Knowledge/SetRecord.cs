@@ -13,6 +13,7 @@ internal sealed class SetRecord
     private readonly PlacementSettings _settings;
     private readonly long _disk;
     private PlacementStored? _current;
+    private HostEntry? _own;
 
     /// <param name="settings">The host.</param>
     /// <param name="stored">What it has stored, or null.</param>
@@ -44,7 +45,7 @@ internal sealed class SetRecord
     public void Describe(HostEntry own)
     {
         var known = _hosts.GetValueOrDefault(own.Node);
-        own = own with { Disk = _disk };
+        _own = own = own with { Disk = _disk };
         if (known is null || !HaveSameDescription(known, own))
             Set(WithRemovalOf(known, own with { Version = (known?.Version ?? 0) + 1 }));
         if (known is { MayReturn: true })
@@ -64,9 +65,10 @@ internal sealed class SetRecord
             return;
         }
 
-        // A new data folder counts its versions from the beginning. The host then describes itself again.
-        var isNewer = heard.Version > known.Version
-            || (heard.Node == _settings.Node && heard.Version == known.Version && !HaveSameDescription(known, heard));
+        // A new data folder counts its versions from the beginning. The host then describes itself again, even
+        // if the next report has its present description.
+        var isNewer = heard.Version > known.Version || (heard.Node == _settings.Node && heard.Version == known.Version
+            && !HaveSameDescription(_own ?? known, heard));
         var hasNewerRemoval = (heard.RemovalVersion, heard.RemovedDisk, !heard.MayReturn).CompareTo(
             (known.RemovalVersion, known.RemovedDisk, !known.MayReturn)) > 0;
         if (isNewer || hasNewerRemoval)

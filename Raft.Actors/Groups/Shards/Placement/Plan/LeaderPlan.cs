@@ -21,18 +21,24 @@ internal static class LeaderPlan
     /// <param name="free">The shards that may change now.</param>
     public static IEnumerable<PlacementStep> Steps(SetView set, IEnumerable<ShardView> free)
     {
+        // A shard that is not free keeps its turn. It may be handing over for this very reason, and if another one
+        // took its place, the two would overshoot, and could do so back and forth for ever.
+        var mayChange = free.Select(shard => shard.Index).ToHashSet();
         var led = set.Hosts.ToDictionary(host => host.Node, _ => 0);
         foreach (var host in set.Shards.Select(PreferredOf).OfType<NodeId>())
             led[host]++;
-        foreach (var shard in free.Where(HasUsualPriorities).OrderBy(shard => PreferredOf(shard) is not null))
+        foreach (var shard in set.Shards.Where(one => one.Members.Voters.Count > 1 && HasUsualPriorities(one))
+            .OrderBy(shard => PreferredOf(shard) is not null))
         {
             var (members, now) = (shard.Members, PreferredOf(shard));
             var best = members.Voters.MinBy(voter => (led[voter], voter != shard.Leader));
-            if (members.Voters.Count == 1 || (now is { } former && led[former] <= led[best] + 1))
+            if (now is { } former && led[former] <= led[best] + 1)
                 continue;
             if (now is { } busy)
                 led[busy]--;
             led[best]++;
+            if (!mayChange.Contains(shard.Index))
+                continue;
             var changed = members.Members.Values.Select(
                 one => one with { Priority = one.Node == best ? Preferred : Member.DefaultPriority });
             yield return PlacementStep.Of(

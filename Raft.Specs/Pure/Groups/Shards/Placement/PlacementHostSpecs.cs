@@ -186,6 +186,21 @@ public sealed class PlacementHostSpecs
         }
     }
 
+    [Fact]
+    public void A_host_with_a_new_folder_outbids_its_old_description_while_anyone_has_that()
+    {
+        var set = new SetSketch("abc", "abc");
+        var (old, record) = (set.Hosts.First(), new SetRecord(set.SettingsOf('a'), null, random: 1));
+        record.Describe(old);
+        var present = Assert.Single(record.Hosts);
+
+        record.Merge(old, isSender: false, _ => true);
+        record.Merge(present, isSender: false, _ => true);
+        record.Describe(old);
+
+        Assert.Equal(present with { Version = 2 }, Assert.Single(record.Hosts));
+    }
+
     private static (SetSketch, PlacementHost) Start(SetSketch set, char self) =>
         (set, new PlacementHost(set.SettingsOf(self), null, self, TimeSpan.Zero));
 

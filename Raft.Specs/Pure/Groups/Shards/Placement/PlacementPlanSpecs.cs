@@ -118,6 +118,17 @@ public sealed class PlacementPlanSpecs
     }
 
     [Fact]
+    public void A_shard_that_hands_over_keeps_its_turn_to_spread_the_leaders()
+    {
+        var set = new SetSketch("abc", "abc", "abc", "bca");
+        Assert.Equal(["Prefers c as the leader of bank-1, to spread the leaders"], set.Steps);
+
+        set.Replicas('a', replica => replica.Shard == 0 ? replica with { Lead = null } : replica);
+
+        Assert.Empty(set.Steps);
+    }
+
+    [Fact]
     public void The_priorities_that_a_user_has_set_stay()
     {
         var set = new SetSketch("abc", "abc", "abc", "abc");
