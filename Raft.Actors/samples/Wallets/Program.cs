@@ -27,6 +27,7 @@ builder.Services.AddAkka("wallets", akka => akka
     .WithRaftShards<Balances>(Set, Shards, raft, request => ((IOfWallet)request).Wallet)
     .AddStartup((system, _) => { shutdown = CoordinatedShutdown.Get(system); }));
 builder.Services.AddRaftClient<Balances>(Set);
+builder.Services.AddHealthChecks();
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder()
     .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
