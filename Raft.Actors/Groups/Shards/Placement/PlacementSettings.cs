@@ -19,7 +19,7 @@ internal sealed record PlacementSettings(string Set, int Shards, string ClusterI
     /// <summary>Whether this is the one host that founds shards: <c>raft.autopilot.founder</c>.</summary>
     public bool IsFounder { get; init; }
 
-    /// <summary>Whether it is its own only seed node, and <c>bootstrap-expect</c> is 1, as in a drill.</summary>
+    /// <summary>Whether it is its own only seed node, expects no other host and holds effects: a drill.</summary>
     public bool ExpectsNoOther { get; init; }
 
     /// <summary>The time between two reports.</summary>

@@ -43,7 +43,8 @@ internal sealed class PlacedSet
         Settings = new(any.Name, any.Count, node.ClusterId, self)
         {
             IsFounder = self.Address == autopilot.Founder,
-            ExpectsNoOther = autopilot.BootstrapExpect == 1 && autopilot.Seeds.All(seed => seed == self.Address),
+            ExpectsNoOther = node.HoldsEffects && autopilot is { BootstrapExpect: 1, Seeds: [var seed] }
+                && seed == self.Address,
             Interval = autopilot.Interval,
             ReportLife = answersWithin > rounds ? answersWithin : rounds,
             Stabilisation = autopilot.Stabilisation,
