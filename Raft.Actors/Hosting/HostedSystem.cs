@@ -17,6 +17,11 @@ namespace Raft.Actors.Hosting;
 internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory loggers)
     : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
+    /// <summary>
+    /// Each tick of Akka's scheduler wakes a thread of the pool, which then spins. The nodes have timers of their own.
+    /// </summary>
+    public const string Ticks = "akka.scheduler.tick-duration = 50ms";
+
     private static readonly TimeSpan LongestStop = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
@@ -120,6 +125,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
         var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "raft").AddHocon(
             $$"""
             akka { loggers = [], stdout-loglevel = OFF }
+            {{Ticks}}
             akka.remote.use-passive-connections = off
             {{RemotingAdvice.Dispatcher}} = {{Node.DirectDispatcher.Path}}
             """,

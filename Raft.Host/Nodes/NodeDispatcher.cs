@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Raft.Actors.Node;
 using Raft.Actors.Storage;
+using Raft.Actors.Threads;
 
 namespace Raft.Host.Nodes;
 
@@ -20,10 +20,7 @@ internal sealed class NodeDispatcherConfigurator : MessageDispatcherConfigurator
     public override MessageDispatcher Dispatcher() => _dispatcher;
 }
 
-/// <summary>
-/// Runs one node and its journal. An actor that has no more messages leaves its thread to the other one. So a follower
-/// wakes one thread for an AppendEntries: it takes the turn, writes, and sends the response.
-/// </summary>
+/// <summary>Runs one node and its journal, which take turns on a thread: see <see cref="Handover"/>.</summary>
 /// <remarks>
 /// There are two threads, so the node gets its messages and timers also while the disk hangs. Requests of clients come
 /// from the thread pool, and the node handles them there: it would otherwise be woken for each.
@@ -31,13 +28,6 @@ internal sealed class NodeDispatcherConfigurator : MessageDispatcherConfigurator
 internal sealed class NodeDispatcher(MessageDispatcherConfigurator configurator, string id)
     : StorageDispatcher(configurator, id)
 {
-    [ThreadStatic]
-    private static bool _isOwnThread;
-
-    /// <summary>What this thread runs after its present actor.</summary>
-    [ThreadStatic]
-    private static IRunnable? _next;
-
     private volatile Mailbox? _node;
 
     public override void Attach(ActorCell cell)
@@ -51,20 +41,9 @@ internal sealed class NodeDispatcher(MessageDispatcherConfigurator configurator,
     {
         if (run == _node && Thread.CurrentThread.IsThreadPoolThread)
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
-        else if (_isOwnThread && _next is null
-            && InternalCurrentActorCellKeeper.Current is { HasMessages: false } sender && sender.Dispatcher == this)
-            _next = run;
         else
             base.ExecuteTask(run);
     }
 
-    protected override void Run(IRunnable task)
-    {
-        _isOwnThread = true;
-        for (_next = task; _next is { } next;)
-        {
-            _next = null;
-            next.Run();
-        }
-    }
+    protected override void Run(IRunnable task) => new Handover(task).Execute();
 }

@@ -36,7 +36,11 @@ internal sealed class GroupDispatcher : MessageDispatcher
             base.Dispatch(cell, envelope);
     }
 
-    protected override void ExecuteTask(IRunnable run) => Workers.Run(run);
+    protected override void ExecuteTask(IRunnable run)
+    {
+        if (!Handover.Takes(run, this))
+            Workers.Run(new Handover(run));
+    }
 
     /// <summary>Stops nothing, because threads without work end.</summary>
     protected override void Shutdown()

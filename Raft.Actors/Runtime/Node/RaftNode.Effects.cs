@@ -22,7 +22,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     private readonly TimeProvider _time = Timing.SystemTime.Of(Context.System);
     private readonly ITimer _shortTimer;
     private readonly TimerThread? _ownTimers =
-        Context.Dispatcher is GroupDispatcher or StorageDispatcher ? TimerThread.Shared : null;
+        Context.Dispatcher is GroupDispatcher or StorageDispatcher || HasSlowScheduler ? TimerThread.Shared : null;
 
     private readonly SharedMarks? _marks;
     private Action<Exception?>? _snapshotSaved;
@@ -41,6 +41,9 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
     public TimeSpan WriteDelay => _setup.Link.Health.Disk.WriteDelay;
 
     public BackupReport? Backups => _setup.Link.Health.Backups;
+
+    private static bool HasSlowScheduler => Context.System.Scheduler is HashedWheelTimerScheduler
+        && Context.System.Settings.Config.GetTimeSpan("akka.scheduler.tick-duration") > SchedulerStep;
 
     private string? SnapshotFile =>
         SqliteSnapshotStore.FileOf(Context.System.Settings.Config.Section(SnapshotPluginId)!);
@@ -93,6 +96,8 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         _waits.Writes();
         _setup.Link.Health.Disk.Writes();
         _pendingEffects++;
+        if (!Crowd.IsMany)
+            Handover.Offer(Journal);            // among many groups, another node needs this thread
         PersistAllAsync(events, _ =>
         {
             if (--left > 0)

@@ -75,6 +75,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     /// <summary>Sends the answers to all requests that a message completes at once.</summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        Handover.Withdraw();
         if (message is Due)
         {
             _waits.TimerFired();
@@ -108,6 +109,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
 
     protected override void PostStop()
     {
+        Handover.Withdraw();
         _answers.SendShared();
         _answers.Clear();
         _forwarded.Send();

@@ -50,6 +50,7 @@ public sealed class SqliteJournal : ActorBase
     /// <inheritdoc/>
     protected override bool Receive(object message)
     {
+        Handover.Withdraw();
         switch (message)
         {
             case WriteMessages write:
@@ -64,7 +65,7 @@ public sealed class SqliteJournal : ActorBase
                 Thread.Sleep(pause);            // with a timer, each write meanwhile would wake this thread
                 Self.Tell(StoreWaiting.Instance);
                 break;
-            case StoreWaiting: Store(); break;
+            case StoreWaiting: Store(isLastWork: true); break;
             case CheckpointDue: Checkpoint(); break;
             case DeleteMessagesTo delete: Delete(delete, hasDeleted: false); break;
             case ForgetActor forget:
@@ -126,7 +127,7 @@ public sealed class SqliteJournal : ActorBase
     private static IImmutableList<IPersistentRepresentation> EventsOf(IPersistentEnvelope envelope) =>
         envelope is AtomicWrite write ? (IImmutableList<IPersistentRepresentation>)write.Payload : [];
 
-    private void Store()
+    private void Store(bool isLastWork = false)
     {
         if (_waiting.Count == 0)
             return;
@@ -144,6 +145,8 @@ public sealed class SqliteJournal : ActorBase
         }
 
         var failure = refused ?? Commit();
+        if (isLastWork)
+            Handover.Offer(writes[^1].PersistentActor);
         foreach (var write in writes)
             Answer(write, failure);
     }
@@ -179,7 +182,6 @@ public sealed class SqliteJournal : ActorBase
             Events.Commit();
             _opened?.Verify();
             _openedLog?.Verify();
-            // Before the answers, so that a dispatcher does not let their receivers wait for this thread.
             if (Events.NeedsCheckpoint)
                 Self.Tell(CheckpointDue.Instance);
             return null;

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Storage;
 
@@ -36,6 +37,8 @@ internal class StorageDispatcher : MessageDispatcher
 
     protected override void ExecuteTask(IRunnable run)
     {
+        if (Handover.Takes(run, this))
+            return;
         lock (_tasks)
         {
             _tasks.Enqueue(run);

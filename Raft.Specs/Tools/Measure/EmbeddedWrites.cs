@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using Raft.Actors.Hosting;
 using Raft.Host.Configuration;
 using Raft.Specs.Processes;
 using Raft.Specs.Released;
@@ -50,6 +51,8 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
     }
 
     private static bool IsOurs(string library) => library == Own || library == Release.Last.Version;
+
+    private static string SettingsOf(string library) => library == "0.5.0" ? Hosted : Hosted + HostedSystem.Ticks;
 
     private static async Task<string> Build(string library, string folder)
     {
@@ -133,7 +136,7 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
     }
 
     private GroupProcesses Start(string library, int groups, string load) => IsOurs(library)
-        ? new(groups, $"{Hosted}typed = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
+        ? new(groups, $"{SettingsOf(library)}\ntyped = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
         : new(_programs[library], library, groups);
 
     /// <summary>Prints medians. Each ratio is of runs in a row, because the speed of the machine changes.</summary>

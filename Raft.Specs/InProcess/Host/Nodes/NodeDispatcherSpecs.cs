@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Node;
+using Raft.Actors.Threads;
 using Raft.Host.Nodes;
 
 namespace Raft.Specs.Host;
@@ -55,7 +56,7 @@ public sealed class NodeDispatcherSpecs : IDisposable
             _journal.Tell(() =>
             {
                 _journal.Tell(() => ended.SetResult(heard.Task.Wait(MaxWait)));
-                _node.Tell(() => heard.SetResult());
+                Hand(_node, () => heard.SetResult());
             });
 
             Assert.True(await ended.Task.WaitAsync(MaxWait * 2));
@@ -69,7 +70,7 @@ public sealed class NodeDispatcherSpecs : IDisposable
         {
             var (heard, ended) = (new TaskCompletionSource(), Outcome<bool>());
 
-            OnSocketThread(() => _node.Tell(() => _journal.Tell(() =>
+            OnSocketThread(() => _node.Tell(() => Hand(_journal, () =>
             {
                 OnSocketThread(() => _node.Tell(() => heard.SetResult()));
                 ended.SetResult(heard.Task.Wait(MaxWait));
@@ -83,6 +84,12 @@ public sealed class NodeDispatcherSpecs : IDisposable
 
     private static void OnSocketThread(Action send) => new Thread(() => send()).Start();
 
+    private static void Hand(IActorRef to, Action message)
+    {
+        Handover.Offer(to);
+        to.Tell(message);
+    }
+
     /// <summary>Passes a message from actor to actor, and returns their threads.</summary>
     private static List<(int Id, bool IsOfPool)> Pass(Action<Action> begin, params IActorRef[] actors)
     {
@@ -91,7 +98,7 @@ public sealed class NodeDispatcherSpecs : IDisposable
         Assert.True(end.Task.Wait(MaxWait));
         return threads;
 
-        void Next() => actors[threads.Count].Tell(() =>
+        void Next() => Hand(actors[threads.Count], () =>
         {
             threads.Add((Environment.CurrentManagedThreadId, Thread.CurrentThread.IsThreadPoolThread));
             if (threads.Count == actors.Length)
@@ -105,6 +112,10 @@ public sealed class NodeDispatcherSpecs : IDisposable
     {
         public static IActorContext Current => Context;
 
-        protected override void OnReceive(object message) => ((Action)message)();
+        protected override void OnReceive(object message)
+        {
+            Handover.Withdraw();
+            ((Action)message)();
+        }
     }
 }

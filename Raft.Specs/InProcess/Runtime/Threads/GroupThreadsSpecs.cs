@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors;
 using Raft.Actors.Configuration;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using static Raft.Specs.Library.Groups.GroupHosts;
 
@@ -31,6 +32,22 @@ public sealed class GroupThreadsSpecs
         Assert.DoesNotContain(blocked, write => write.IsCompleted);
         release.SetResult();
         await Task.WhenAll(blocked);
+    }
+
+    [Fact]
+    public async Task The_journal_does_not_wait_for_the_thread_of_a_node_that_blocks_just_after_its_write()
+    {
+        await using var hosts = new GroupHosts();
+        var machine = new BlocksDuringWrite();
+        var (slow, healthy) = (hosts[0].Start("slow", () => machine), hosts[0].Start("healthy", Ballast.Create));
+        await Task.WhenAll(Write(slow.Client), Write(healthy.Client));
+        slow.Node.Tell(BlocksDuringWrite.Read, ActorRefs.Nobody);
+        await machine.Blocked.Task.WaitAsync(MaxWait);
+
+        var written = await Record.ExceptionAsync(() => Write(healthy.Client));
+
+        machine.Release.SetResult();
+        Assert.Null(written);
     }
 
     [Fact]
@@ -149,5 +166,35 @@ public sealed class GroupThreadsSpecs
     {
         var machine = new Ballast();
         return (groups.Start("g", () => machine), new WeakReference(machine));
+    }
+
+    /// <summary>Its first two queries put a third one right behind the flush of a batch, and that one blocks.</summary>
+    private sealed class BlocksDuringWrite : IStateMachine
+    {
+        public static readonly ClientRead Read = new(new byte[1], ReadConsistency.Stale);
+
+        private int _queries;
+
+        public TaskCompletionSource Blocked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Release { get; } = new();
+
+        public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => default;
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+        {
+            var node = Akka.Actor.Internal.InternalCurrentActorCellKeeper.Current!.Self;
+            if (++_queries == 1)
+                node.Tell(new ClientCommand(new byte[1]), ActorRefs.Nobody);
+            if (_queries < 3)
+                node.Tell(Read, ActorRefs.Nobody);
+            else if (Blocked.TrySetResult())
+                Release.Task.Wait(2 * MaxWait);
+            return default;
+        }
+
+        public IMachineImage Capture() => new Ballast().Capture();
+
+        public void Restore(Stream image) => image.CopyTo(Stream.Null);
     }
 }
