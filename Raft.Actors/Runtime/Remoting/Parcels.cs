@@ -19,7 +19,7 @@ internal sealed record Parcel(object Message, IReadOnlyList<ReadOnlyMemory<byte>
 internal sealed class Parcels(Func<ClusterSecret?> secret, Func<TimeSpan> clock) : IExtension
 {
     /// <summary>The size from which a ticket is cheaper than the copies.</summary>
-    public const int LeastBytes = 32 << 10;
+    public const int LeastBytes = 4 << 10;
 
     /// <summary>The most bytes of all parcels.</summary>
     public const int MostBytes = 16 << 20;
