@@ -293,13 +293,19 @@ public sealed class RaftClient : IDisposable
     /// Sends a request. The log keeps the bytes of a command, so they must never change after this call. The public
     /// methods copy them, because their callers may use a buffer again.
     /// </summary>
-    internal async Task<T> Submit<T>(IClientRequest<T> request, TimeSpan timeout, CancellationToken cancel)
+    internal Task<T> Submit<T>(IClientRequest<T> request, TimeSpan timeout, CancellationToken cancel)
+        where T : ClientAnswer => Submit(request, timeout, this, static (answer, _) => answer, cancel);
+
+    /// <summary>Also converts the answer, which saves the caller a task of its own.</summary>
+    internal async Task<TResult> Submit<T, TWith, TResult>(
+        IClientRequest<T> request, TimeSpan timeout, TWith with, Func<T, TWith, TResult> convert,
+        CancellationToken cancel)
         where T : ClientAnswer
     {
         ArgumentNullException.ThrowIfNull(request);
         cancel.ThrowIfCancellationRequested();
         if (AnswerIfEnded(request) is { } last)
-            return Expect(request, last);
+            return convert(Expect(request, last), with);
 
         // A barrier shows nothing of the state, so its rights are checked afterwards.
         var isBarrier = request is ClientRead { Query.IsEmpty: true };
@@ -334,9 +340,9 @@ public sealed class RaftClient : IDisposable
             ICheckedRights.Current?.CaughtUp();
         else if (request is ClientCommand && answer is not RightsChanged)
             rights?.Used();
-        return answer is RightsChanged
-            ? await SubmitAgain(request, rights!, timeout, begun, cancel).ConfigureAwait(false)
-            : Expect(request, answer);
+        if (answer is RightsChanged)
+            answer = await SubmitAgain(request, rights!, timeout, begun, cancel).ConfigureAwait(false);
+        return convert(Expect(request, answer), with);
     }
 
     /// <summary>Catches up, lets the server check the request under the present rights, and sends it again.</summary>

@@ -33,25 +33,16 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
         return node.Json;
     }
 
-    public async Task<TypedAnswer<TReply>> Execute<TReply>(
+    public Task<TypedAnswer<TReply>> Execute<TReply>(
         Func<object, RaftClient> route, object command, Type declared, TimeSpan timeout, CancellationToken cancel)
     {
-        var client = route(command);
-        var begun = client.Time.GetTimestamp();
-        for (var asJson = bytes.HasJson; ; asJson = false)
+        try
         {
-            if (Write(command, declared, asJson, out var problem) is not { } written)
-                return new TypedAnswer<TReply>(new CommandAnswer.Refused(problem), default);
-            if (bytes.DifferenceOnReading(command, written, declared) is { } changed
-                && RefusalOf(changed, client) is { } reason)
-                return new TypedAnswer<TReply>(new CommandAnswer.Refused(reason), default);
-            var outcome = await client.Submit(new ClientCommand(written), Left(client, timeout, begun), cancel)
-                .ConfigureAwait(false);
-            var answer = TypedAnswer<TReply>.Of(outcome, bytes);
-            // Both mean that it is not applied. While a cluster moves to JSON, some nodes cannot read it.
-            if (answer.Outcome is not (CommandAnswer.NeedsUpgrade or CommandAnswer.Refused)
-                || !bytes.HasAkkaForm(written))
-                return answer;
+            return Send<TReply>(route(command), command, declared, bytes.HasJson, timeout, cancel);
+        }
+        catch (Exception broken)
+        {
+            return Task.FromException<TypedAnswer<TReply>>(broken);
         }
     }
 
@@ -77,6 +68,35 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
     private static TimeSpan Left(RaftClient client, TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
         ? timeout
         : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
+
+    private Task<TypedAnswer<TReply>> Send<TReply>(
+        RaftClient client, object command, Type declared, bool asJson, TimeSpan timeout, CancellationToken cancel)
+    {
+        if (Write(command, declared, asJson, out var problem) is not { } written)
+            return Refused(problem);
+        if (bytes.DifferenceOnReading(command, written, declared) is { } changed
+            && RefusalOf(changed, client) is { } reason)
+            return Refused(reason);
+        var sent = client.Submit(new ClientCommand(written), timeout, bytes, TypedAnswer<TReply>.Of, cancel);
+        return bytes.HasAkkaForm(written) ? OrInAkkaForm(sent, client, command, declared, timeout, cancel) : sent;
+
+        static Task<TypedAnswer<TReply>> Refused(string why) =>
+            Task.FromResult(new TypedAnswer<TReply>(new CommandAnswer.Refused(why), default));
+    }
+
+    /// <summary>While a cluster moves to JSON, some nodes cannot read it.</summary>
+    private async Task<TypedAnswer<TReply>> OrInAkkaForm<TReply>(
+        Task<TypedAnswer<TReply>> sent, RaftClient client, object command, Type declared, TimeSpan timeout,
+        CancellationToken cancel)
+    {
+        var begun = client.Time.GetTimestamp();
+        var answer = await sent.ConfigureAwait(false);
+        // Both mean that it is not applied.
+        return answer.Outcome is CommandAnswer.NeedsUpgrade or CommandAnswer.Refused
+            ? await Send<TReply>(client, command, declared, asJson: false, Left(client, timeout, begun), cancel)
+                .ConfigureAwait(false)
+            : answer;
+    }
 
     private string? RefusalOf(string problem, RaftClient client)
     {
