@@ -44,6 +44,7 @@ internal sealed class JsonFormat
     private readonly ConcurrentDictionary<(Type Type, bool IsReply), int> _versions = new();
     private readonly ConcurrentDictionary<Type, string[]> _losses = new();
     private readonly ConcurrentDictionary<Type, bool> _converted = new();
+    private readonly ConcurrentDictionary<Type, KnownType> _known = new();
 
     private JsonFormat(JsonSerializerOptions given, bool isClosed)
     {
@@ -180,20 +181,20 @@ internal sealed class JsonFormat
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(
         string name, ReadOnlyMemory<byte> json, Type expected, bool isReply = false) =>
-        Read(name, expected, json, isReply ? _ofReplies : _options, static (json, type, options) =>
-            JsonSerializer.Deserialize(json.Span, options.GetTypeInfo(type)));
+        Read(name, expected, (json, isReply), static (from, type) =>
+            JsonSerializer.Deserialize(from.json.Span, from.isReply ? type.ContractOfReply : type.Contract));
 
     /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(string name, Stream json, long length, Type expected) =>
-        Read(name, expected, json, _options, (json, type, options) => new JsonStream(json, length, options).Read(type));
+        Read(name, expected, json, (json, known) => new JsonStream(json, length, _options).Read(known.Type));
 
     /// <summary>Compares the JSON of an immutable object with it. Returns the check, or why it cannot read.</summary>
     public (ReadBackCheck? Check, string Problem) Compare(
         string name, Stream json, long length, Type expected, object value) =>
-        Read(name, expected, json, _options, (json, type, options) =>
+        Read(name, expected, json, (json, known) =>
         {
             var check = new ReadBackCheck();
-            check.Compare(new JsonStream(json, length, options, check), type, value);
+            check.Compare(new JsonStream(json, length, _options, check), known.Type, value);
             return check;
         });
 
@@ -203,20 +204,17 @@ internal sealed class JsonFormat
             contract.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
     }
 
-    private static Type? Named(string name, Type expected) => name.Length == 0
-        ? expected
-        : TypeNames.Below(Nullable.GetUnderlyingType(expected) ?? expected).GetValueOrDefault(name);
+    private KnownType Known(Type type) => _known.GetOrAdd(type, static (one, format) => new(one, format), this);
 
-    private static (TRead? Value, string Problem) Read<T, TRead>(
-        string name, Type expected, T json, JsonSerializerOptions options,
-        Func<T, Type, JsonSerializerOptions, TRead?> read)
+    private (TRead? Value, string Problem) Read<T, TRead>(
+        string name, Type expected, T json, Func<T, KnownType, TRead?> read)
         where TRead : class
     {
-        if (Named(name, expected) is not { } type)
+        if (Known(expected).Named(name) is not { } type)
             return (null, $"no {TypeNames.Show(expected)} has the [RaftType] '{name}'");
         try
         {
-            return (read(json, type, options), IsNull);
+            return (read(json, type), IsNull);
         }
         catch (Exception broken) when (broken is not OutOfMemoryException && !(json is Stream && IsOfTheDisk(broken)))
         {
@@ -229,14 +227,15 @@ internal sealed class JsonFormat
 
     private (string Name, int Version) Write(object? value, Type declared, Utf8JsonWriter writer, bool refusesNull)
     {
-        var name = value is null ? "" : TypeNames.KeyOf(value.GetType());
-        var type = name.Length > 0 ? value!.GetType() : declared;
-        if (IsClosed && type != declared && Named(name, declared) != type)
-            throw new NotSupportedException($"{type.Name} must be in the assembly of {declared.Name}");
-        (_written, _refusesNull) = (TypeNames.Of(type)?.Version ?? 1, refusesNull);
+        var own = value is null ? null : Known(value.GetType());
+        var name = own?.Name ?? "";
+        var known = name.Length > 0 || own?.Type == declared ? own! : Known(declared);
+        if (IsClosed && known.Type != declared && Known(declared).Named(name) != known)
+            throw new NotSupportedException($"{known.Type.Name} must be in the assembly of {declared.Name}");
+        (_written, _refusesNull) = (known.Version, refusesNull);
         try
         {
-            JsonSerializer.Serialize(writer, value, _options.GetTypeInfo(type));
+            JsonSerializer.Serialize(writer, value, known.Contract);
             return (name, _written);
         }
         catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
@@ -303,5 +302,32 @@ internal sealed class JsonFormat
             throw new InvalidOperationException(
                 $"{unnamed.Name} is a {TypeNames.Show(contract.Type)} without a name. Give it a "
                 + "[RaftType(\"its-name\")]");
+    }
+
+    /// <summary>What each read and write of a type would otherwise look up in several tables.</summary>
+    private sealed class KnownType(Type type, JsonFormat format)
+    {
+        private KnownType? _lastNamed;
+
+        public Type Type { get; } = type;
+
+        public string Name { get; } = TypeNames.KeyOf(type);
+
+        public int Version { get; } = TypeNames.Of(type)?.Version ?? 1;
+
+        public JsonTypeInfo Contract => field ??= format._options.GetTypeInfo(Type);
+
+        public JsonTypeInfo ContractOfReply => field ??= format._ofReplies.GetTypeInfo(Type);
+
+        /// <summary>The type that a stored name means where this one is declared, or null.</summary>
+        public KnownType? Named(string name)
+        {
+            if (name.Length == 0)
+                return this;
+            if (_lastNamed is { } last && last.Name == name)
+                return last;
+            var family = TypeNames.Below(Nullable.GetUnderlyingType(Type) ?? Type);
+            return family.TryGetValue(name, out var named) ? _lastNamed = format.Known(named) : null;
+        }
     }
 }
