@@ -29,9 +29,8 @@ internal sealed class WireWriter : IDisposable
     /// <summary>Writes an int64, an int32, an enum or a bool.</summary>
     public void Number(int field, long value)
     {
-        if (value == 0)
-            return;
-        NumberOrNull(field, value);
+        if (value != 0)
+            Write(field, WireKind.Varint, value);
     }
 
     /// <summary>
@@ -39,10 +38,8 @@ internal sealed class WireWriter : IDisposable
     /// </summary>
     public void NumberOrNull(int field, long? value)
     {
-        if (value is null)
-            return;
-        Tag(field, WireKind.Varint);
-        Write(value.Value);
+        if (value is { } number)
+            Write(field, WireKind.Varint, number);
     }
 
     /// <summary>Writes a fixed32.</summary>
@@ -69,8 +66,7 @@ internal sealed class WireWriter : IDisposable
         if (value.Length == 0)
             return;
         var length = Encoding.UTF8.GetByteCount(value);
-        Tag(field, WireKind.Delimited);
-        Write(length);
+        Write(field, WireKind.Delimited, length);
         Encoding.UTF8.GetBytes(value, Take(length));
     }
 
@@ -96,10 +92,8 @@ internal sealed class WireWriter : IDisposable
     /// <summary>Writes what comes before bytes of a given length.</summary>
     public void HeadOfBytes(int field, int length)
     {
-        if (length == 0)
-            return;
-        Tag(field, WireKind.Delimited);
-        Write(length);
+        if (length > 0)
+            Write(field, WireKind.Delimited, length);
     }
 
     /// <summary>Starts to write a message within the message.</summary>
@@ -173,11 +167,15 @@ internal sealed class WireWriter : IDisposable
         _buffer = [];
     }
 
-    private void Tag(int field, WireKind kind) => Write(((long)field << 3) | (uint)kind);
-
-    private void Write(long number)
+    private void Tag(int field, WireKind kind)
     {
-        Reserve(Varint.MaxBytes);
+        Reserve(2 * Varint.MaxBytes);           // also for the number that follows
+        _length += Varint.Write(_buffer.AsSpan(_length), ((long)field << 3) | (uint)kind);
+    }
+
+    private void Write(int field, WireKind kind, long number)
+    {
+        Tag(field, kind);
         _length += Varint.Write(_buffer.AsSpan(_length), number);
     }
 
@@ -191,8 +189,12 @@ internal sealed class WireWriter : IDisposable
 
     private void Reserve(int count)
     {
-        if (count <= _buffer.Length - _length)
-            return;
+        if (count > _buffer.Length - _length)
+            Grow(count);
+    }
+
+    private void Grow(int count)
+    {
         var wanted = (int)Math.Min(Array.MaxLength, Math.Max(2L * _buffer.Length, (long)_length + count));
         var larger = RentedBytes.Rent(wanted);
         _buffer.AsSpan(0, _length).CopyTo(larger);
