@@ -48,6 +48,7 @@ internal sealed class JsonFormat
 
     private JsonFormat(JsonSerializerOptions given, bool isClosed)
     {
+        given = RaftCollectionConverter.RemovedFrom(given);
         (Given, IsClosed) = (given == None ? null : given, isClosed);
         _options = new JsonSerializerOptions(given)
         {

@@ -14,8 +14,8 @@ internal sealed class CompleteContracts(IJsonTypeInfoResolver? given) : IJsonTyp
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
     {
-        // The generator skips the items of a collection that has a converter, such as a RaftList.
-        var contract = given?.GetTypeInfo(type, options) ?? _reflection.GetTypeInfo(type, options);
+        if ((given ?? _reflection).GetTypeInfo(type, options) is not { } contract)
+            return null;
         JsonContracts.Complete(contract);
         return contract.Properties.Any(member => LosesDefault(contract, member)) ? Reflected(contract) : contract;
     }

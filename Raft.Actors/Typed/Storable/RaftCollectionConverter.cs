@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -7,11 +6,14 @@ using System.Text.Json.Serialization.Metadata;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The JSON of the collections in an application's requests and responses: a list or a set is an array, and a map is an
-/// object. A map whose keys are records or tuples is an array of objects with a key and a value. Stored data does not
-/// use this converter. It is public for the source generator of System.Text.Json.
+/// Lets System.Text.Json read the collections, such as those in a request's body: add it to the converters of your
+/// options. A list or a set is an array, and a map is an object. A map whose keys are records or tuples is an array of
+/// objects with a key and a value. Stored data does not use this converter.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
+/// <remarks>
+/// The collections do not name it in an attribute. System.Text.Json would then stop treating them as collections in
+/// every program, and ignore or refuse its <c>[JsonNumberHandling]</c> and its reference handling.
+/// </remarks>
 public sealed class RaftCollectionConverter : JsonConverterFactory
 {
     private static readonly Dictionary<Type, Type> Converters = new()
@@ -33,12 +35,22 @@ public sealed class RaftCollectionConverter : JsonConverterFactory
         return (JsonConverter)Activator.CreateInstance(converter, OptionsOfItems(typeToConvert, options))!;
     }
 
+    /// <summary>The options without this converter, which must not change how a machine stores its data.</summary>
+    internal static JsonSerializerOptions RemovedFrom(JsonSerializerOptions given)
+    {
+        if (given.Converters.OfType<RaftCollectionConverter>().ToList() is not [_, ..] found)
+            return given;
+        var others = new JsonSerializerOptions(given);
+        found.ForEach(converter => others.Converters.Remove(converter));
+        return others;
+    }
+
     private static bool HasTuple(Type type) =>
         type.IsAssignableTo(typeof(ITuple)) || Array.Exists(type.GenericTypeArguments, HasTuple);
 
     /// <summary>
-    /// The items need reflection, because the source generator skips those of a collection that has a converter. Tuples
-    /// need their fields, or all would be read as the same one.
+    /// A generated context lacks the lists through which the items pass, so those need reflection. Tuples need their
+    /// fields, or all would be read as the same one.
     /// </summary>
     private static JsonSerializerOptions OptionsOfItems(Type collection, JsonSerializerOptions options)
     {

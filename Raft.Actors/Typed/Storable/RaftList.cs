@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization;
 
 namespace Raft.Actors.Machines;
 
@@ -10,7 +9,6 @@ namespace Raft.Actors.Machines;
 /// and after a restart, which is not true of an <c>ImmutableList</c>. Write <c>[]</c> for an empty one.
 /// </summary>
 /// <param name="items">The items.</param>
-[JsonConverter(typeof(RaftCollectionConverter))]
 [CollectionBuilder(typeof(RaftCollections), nameof(RaftCollections.CreateList))]
 public sealed class RaftList<T>(IEnumerable<T> items) : IReadOnlyList<T>
 {

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization;
 
 namespace Raft.Actors.Machines;
 
@@ -12,7 +11,6 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <typeparam name="TKey">A string, number, enum, GUID or date, or a tuple or a sealed record of these.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
-[JsonConverter(typeof(RaftCollectionConverter))]
 [CollectionBuilder(typeof(RaftCollections), nameof(RaftCollections.CreateMap))]
 [SuppressMessage("Naming", "CA1710", Justification = "Map is the usual short name")]
 public sealed class RaftMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>

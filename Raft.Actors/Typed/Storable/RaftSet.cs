@@ -2,7 +2,6 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
-using System.Text.Json.Serialization;
 
 namespace Raft.Actors.Machines;
 
@@ -11,7 +10,6 @@ namespace Raft.Actors.Machines;
 /// Write <c>[]</c> for an empty one. For ranges and pages, see <see cref="RaftRanges"/>.
 /// </summary>
 /// <typeparam name="T">A string, number, enum, GUID or date, or a tuple or a sealed record of these.</typeparam>
-[JsonConverter(typeof(RaftCollectionConverter))]
 [CollectionBuilder(typeof(RaftCollections), nameof(RaftCollections.CreateSet))]
 public sealed class RaftSet<T> : IReadOnlyCollection<T>
 {

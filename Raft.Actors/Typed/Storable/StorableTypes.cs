@@ -61,8 +61,7 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
 
     /// <summary>Whether a user's converter writes a type: that of its attribute, or one in the options.</summary>
     public static bool HasConverter(Type type, JsonSerializerOptions? options) =>
-        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type)
-            && !IsCollection(type))
+        (type.IsDefined(typeof(JsonConverterAttribute), inherit: false) && !ValueComparer.IsOfDotNet(type))
         || options?.Converters.Any(converter => converter.CanConvert(type)) == true;
 
     /// <summary>Whether a converter hides a hash table in a type. Equal values may then have different JSON.</summary>

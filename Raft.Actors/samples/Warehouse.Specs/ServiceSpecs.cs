@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Raft.Actors.Machines;
 
 namespace Warehouse.Specs;
 
@@ -28,8 +27,8 @@ public sealed class ServiceSpecs
         var skus = Enumerable.Range(10, 51).Select(number => $"tea-{number}").ToList();
         await Task.WhenAll(skus.Select(sku => http.PostAsJsonAsync("/stock", new AddStock($"first-{sku}", sku, 1))));
 
-        var first = await http.GetFromJsonAsync<RaftPage<Listed>>("/stock");
-        var second = await http.GetFromJsonAsync<RaftPage<Listed>>($"/stock?next={first!.Next}");
+        var first = await http.GetFromJsonAsync<Page>("/stock");
+        var second = await http.GetFromJsonAsync<Page>($"/stock?next={first!.Next}");
 
         Assert.Equal(skus, first.Items.Concat(second!.Items).Select(item => item.Sku));
         Assert.Null(second.Next);
@@ -46,6 +45,8 @@ public sealed class ServiceSpecs
         http.DefaultRequestHeaders.Authorization = new("Bearer", "laptop");
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/raft/v1/groups")).StatusCode);
     }
+
+    private sealed record Page(Listed[] Items, string? Next);
 
     private sealed record Listed(string Sku);
 }

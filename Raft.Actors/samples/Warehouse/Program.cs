@@ -24,6 +24,7 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
     json.SerializerOptions.RespectNullableAnnotations = true;
+    json.SerializerOptions.Converters.Add(new RaftCollectionConverter());
 });
 // A machine outlives every scope, so it must not take a scoped service. By default only Development checks that.
 builder.Host.UseDefaultServiceProvider(services => services.ValidateScopes = services.ValidateOnBuild = true);

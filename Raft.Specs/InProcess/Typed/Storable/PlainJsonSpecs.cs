@@ -11,6 +11,23 @@ public sealed partial class PlainJsonSpecs
 
     private static readonly Order Sample = new([new("b"), new("a")], ["y", "x"], [new("b", []), new("A", [1])]);
 
+    private static readonly JsonSerializerOptions Web =
+        new(JsonSerializerDefaults.Web) { Converters = { new RaftCollectionConverter() } };
+
+    private static readonly JsonSerializerOptions WithIds = new() { ReferenceHandler = ReferenceHandler.Preserve };
+
+    [Fact]
+    public void Without_the_converter_they_are_written_like_any_collection()
+    {
+        Assert.Equal(Json, JsonSerializer.Serialize(Sample, JsonSerializerOptions.Web));
+        Assert.Equal(
+            """{"List":["1"],"Set":["2"],"Map":{"a":"3"}}""",
+            JsonSerializer.Serialize(new Quoted([1], [2], [new("a", 3)])));
+        Assert.Equal(
+            """{"$id":"1","Folders":{"$id":"2","$values":[]}}""", JsonSerializer.Serialize(new Folder([]), WithIds));
+        Assert.NotNull(OrderJson.Default.GetTypeInfo(typeof(Line)));
+    }
+
     [Fact]
     public void Lists_and_sets_are_arrays_and_maps_are_objects()
     {
@@ -42,7 +59,7 @@ public sealed partial class PlainJsonSpecs
         Refuses<Folder>(string.Concat(Enumerable.Repeat("""{"folders":[""", 10_000)));
 
         static void Refuses<T>(string json) =>
-            Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web));
+            Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<T>(json, Web));
     }
 
     [Fact]
@@ -58,7 +75,7 @@ public sealed partial class PlainJsonSpecs
     [Fact]
     public void The_stored_format_does_not_use_this_converter()
     {
-        var format = JsonFormat.OfStorable(null);
+        var format = JsonFormat.OfStorable(new() { Converters = { new RaftCollectionConverter() } });
         var stored = new System.Buffers.ArrayBufferWriter<byte>();
 
         format.Write(Sample.Sizes, Sample.Sizes.GetType(), stored);
@@ -70,8 +87,8 @@ public sealed partial class PlainJsonSpecs
 
     private static void RoundTrip<T>(T value, string json)
     {
-        Assert.Equal(json, JsonSerializer.Serialize(value, JsonSerializerOptions.Web));
-        Assert.Equal(value, JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web));
+        Assert.Equal(json, JsonSerializer.Serialize(value, Web));
+        Assert.Equal(value, JsonSerializer.Deserialize<T>(json, Web));
     }
 
     private sealed record Line(string Sku);
@@ -80,7 +97,11 @@ public sealed partial class PlainJsonSpecs
 
     private sealed record Folder(RaftList<Folder> Folders);
 
-    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+    private sealed record Quoted(RaftList<long> List, RaftSet<long> Set, RaftMap<string, long> Map);
+
+    [JsonSourceGenerationOptions(
+        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(RaftCollectionConverter)])]
     [JsonSerializable(typeof(Order))]
     private sealed partial class OrderJson : JsonSerializerContext;
 }
