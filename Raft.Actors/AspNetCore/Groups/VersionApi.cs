@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
@@ -40,6 +41,9 @@ internal sealed class VersionApi(ProcessGroups groups)
 
     private static string[] NamesOf(IEnumerable<NodeId> nodes) => [.. nodes.Select(node => node.Value)];
 
+    private static bool HasChangedPast(RaftGroup group) =>
+        group.Problems().Any(one => one.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers);
+
     /// <summary>Carries out a request, and answers with the versions after it.</summary>
     private async Task Serve(
         GroupSite site, HttpContext context, TimeSpan timeout, Func<VersionCalls, CancellationToken, Task> first)
@@ -68,7 +72,8 @@ internal sealed class VersionApi(ProcessGroups groups)
             return;
         }
 
-        var clients = set is null ? [site.Group.Client] : all.Select(one => groups.Find(one.Group)!.Client);
+        var asked = set is null ? [site.Group] : all.Select(one => groups.Find(one.Group)!);
+        var clients = asked.Select(group => group.Client);
         var ofQuery = timeout < MachineClient.DefaultTimeout ? timeout : MachineClient.DefaultTimeout;
         var calls = new VersionCalls(_ => Task.FromResult(clients), ofQuery);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
@@ -80,6 +85,9 @@ internal sealed class VersionApi(ProcessGroups groups)
             var summary = set is null && shard is { Count: > 1 }
                 ? $"{shard.Group}, one of {shard.Count} shards: {versions.Describe(coversAll: false)}"
                 : versions.ToString();
+            if (versions.Active < versions.Newest && asked.FirstOrDefault(HasChangedPast) is { } changed)
+                summary += $" But this release has changed the past of {changed.Name}, and an activation would make "
+                    + "that final. First resolve the problem that raft status shows.";
             var body = new VersionBody(
                 versions.Active, versions.Newest, versions.Oldest, NamesOf(versions.NotUpgraded),
                 NamesOf(versions.WithOlderData), summary, set?.Count);

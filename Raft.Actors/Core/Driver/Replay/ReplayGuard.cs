@@ -47,7 +47,11 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private string Advice => IsInSnapshot || _witness is { IsDisputed: true }
         ? "A rollback cannot correct this node. If another one has the right state, let it lead, and reset this one "
             + "(raft reset). Otherwise restore a backup, or accept the change by raising raft.replay.generation."
-        : Remedies.RollBack;
+        : Remedies.RollBack + BeforeActivation;
+
+    private string BeforeActivation => node.Abilities.Succession is { } versions && versions.Active < versions.Known[^1]
+        ? " Act before the successor is activated, by hand or automatically, because that makes the change final."
+        : "";
 
     /// <summary>Begins the check, when the node has restored its snapshot.</summary>
     /// <param name="mark">The stored mark; null if there is none, or if the node has given up its state.</param>

@@ -55,6 +55,18 @@ public sealed class OperatorSpecs
     }
 
     [Fact]
+    public async Task A_rehearsal_warns_that_an_activation_would_make_the_changed_past_of_any_shard_final()
+    {
+        await using var shop = await Upgraded(_ => { });
+        var second = RaftGroups.Get(shop[0].GetRequiredService<ActorSystem>()).Find("billing-2")!;
+        second.Link.Health.Report(this, [new(ProblemCode.ReplayDiffers, second.Settings.Node, "It has changed.")]);
+
+        var rehearsal = await RunOn("billing", shop, "activate", "3", "--dry-run");
+
+        Assert.Contains("has changed the past of billing-2", rehearsal.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task One_stopped_shard_does_not_hide_that_a_version_is_not_active()
     {
         await using var shop = await Upgraded(_ => { });
