@@ -64,7 +64,14 @@ internal sealed record ShardEntry(int Shard, long Rank, long History, ClusterCon
 /// <param name="Hosts">All hosts, including this one.</param>
 /// <param name="Entries">All shards that have ever had a leader.</param>
 internal sealed record PlacementStored(long Disk, IReadOnlyList<HostEntry> Hosts, IReadOnlyList<ShardEntry> Entries)
-    : RaftEvent;
+    : RaftEvent
+{
+    /// <summary>
+    /// Whether a restore or a recovery with <c>--alone</c> has written it. It then knows nothing of the set, and the
+    /// first record of the running host replaces it.
+    /// </summary>
+    public bool IsAlone { get; init; }
+}
 
 /// <summary>Sets <see cref="NodeBootstrapped.IsPlaced"/> for a disk from before its set was placed.</summary>
 internal sealed record ReplicaPlaced : RaftEvent;

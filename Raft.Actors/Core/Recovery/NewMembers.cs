@@ -15,6 +15,9 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
     /// <summary>The address of a node that has none in its settings. Autopilot corrects it.</summary>
     public const string NoAddress = "localhost:1";
 
+    /// <summary>Whether the operator has said <c>--alone</c>. The settings can expect a single member too.</summary>
+    public bool IsAlone { get; private init; }
+
     /// <summary>The members that a node's own settings expect.</summary>
     /// <param name="node">The node's settings.</param>
     /// <param name="autopilot">What autopilot expects, or null if it is off.</param>
@@ -26,7 +29,7 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
         var listed = node.ListedMembers.Members;
         var self = listed.GetValueOrDefault(node.Node) ?? new Member(node.Node, NoAddress);
         if (alone)
-            return new([self]);
+            return new([self]) { IsAlone = true };
         if (autopilot is not null)
         {
             var expected = Math.Min(autopilot.Most, Math.Max(autopilot.Least, before.Voters.Count));
@@ -72,7 +75,7 @@ internal sealed record NewMembers(IReadOnlyList<Member> Members, int AwaitedVote
             : this;
 
     /// <summary>The same members for a recovery, in which all but the survivor begin as learners.</summary>
-    public NewMembers AsLearners() => Awaiting(Members, Math.Max(AwaitedVoters, Members.Count));
+    public NewMembers AsLearners() => IsAlone ? this : Awaiting(Members, Math.Max(AwaitedVoters, Members.Count));
 
     private static bool HasPreferredLeader(ClusterConfiguration members) =>
         members.Members.Values.Where(one => one.Priority != Member.DefaultPriority).ToList()

@@ -208,7 +208,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                 case RestoreStep.StoreCount:
                     await new StoredShardCount(system, settings, set!).Write(plan.Backup.Shards).ConfigureAwait(false);
                     break;
-                case RestoreStep.Mark: folder?.BeginRestore(plan.Id, settings.Node); break;
+                case RestoreStep.Mark:
+                    folder?.BeginRestore(plan.Id, settings.Node);
+                    if (plan.Members.IsAlone && set is not null)
+                        await PlacementOf(set).MarkAlone(forgetsOthers: false).ConfigureAwait(false);
+                    break;
                 case RestoreStep.DeleteState when _images.StateFolder is { } old: DurableFile.DeleteFolder(old); break;
                 case RestoreStep.SaveSnapshot:
                     report = await Change(_ => [], plan.WriteImage(_images, image)).ConfigureAwait(false);
@@ -299,11 +303,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             shard = shard with { Count = await CountOf(shard.Name).ConfigureAwait(false) };
         }
 
-        var isDrill = false;
+        var isAlone = false;
         var report = await Change(ledger =>
         {
             var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(shard, ledger.Configuration));
-            isDrill = ledger.Bootstrap?.IsPlaced == true && next is { Members.Count: 1, AwaitedVoters: 0 };
+            isAlone = next.IsAlone;
             if (numbering.ClockProblem(ledger.Configuration, now) is { } problem)
                 WarnOfClock(problem);
             if (RecoveryEvents.RemovalOf(ledger.Configuration, settings.Node) is { } removal)
@@ -311,8 +315,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                     "Group {0} is recovered, but {1}. Start this node only if they are all lost", group, removal);
             return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
         }).ConfigureAwait(false);
-        if (isDrill)
-            await PlacementOf(shard!.Name).ForgetOthers().ConfigureAwait(false);
+        if (isAlone && shard is { Count: > 0 })
+            await PlacementOf(shard.Name).MarkAlone(forgetsOthers: true).ConfigureAwait(false);
         return report;
     }
 

@@ -139,6 +139,9 @@ internal sealed class SetRecovery(
     private bool IsAsAsked(Ledger recovered)
     {
         var (stored, (next, numbering)) = (recovered.Configuration, prepare(recovered));
+        // With one replica, the log does not show whether the earlier run had --alone.
+        if (next.IsAlone && recovered.Bootstrap!.IsPlaced)
+            return false;
         // Autopilot's number comes from the voters before the recovery, and only one of them is left in this log.
         return (hasMembers ? stored.AwaitedVoters == next.AwaitedVoters : stored.AwaitedVoters >= next.AwaitedVoters)
             && stored.Base.Position >= numbering.Least

@@ -118,11 +118,12 @@ internal static class PlacementCodec
         to.Fixed64(1, stored.Disk);
         WriteAll(to, 2, stored.Hosts, Write);
         WriteAll(to, 3, stored.Entries, Write);
+        to.Number(4, stored.IsAlone ? 1 : 0);
     }
 
     private static PlacementStored ReadStored(WireReader from)
     {
-        long disk = 0;
+        var (disk, isAlone) = (0L, false);
         List<HostEntry> hosts = [];
         List<ShardEntry> shards = [];
         while (from.Next())
@@ -132,11 +133,12 @@ internal static class PlacementCodec
                 case 1: disk = from.Fixed64(); break;
                 case 2: hosts.Add(ReadHost(from.Message())); break;
                 case 3: shards.Add(ReadShard(from.Message())); break;
+                case 4: isAlone = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new(disk, hosts, shards);
+        return new(disk, hosts, shards) { IsAlone = isAlone };
     }
 
     private static ReplicaPlaced ReadPlaced(WireReader from)

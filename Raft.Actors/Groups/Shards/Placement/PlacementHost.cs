@@ -161,7 +161,10 @@ internal sealed class PlacementHost(
         var hosts = _record.Hosts
             .Concat(members.DistinctBy(one => one.Node).Select(one => new HostEntry(one.Node, one.Place)))
             .DistinctBy(host => host.Node).OrderBy(host => host.Node).ToList();
-        return new(settings, _watch.Look(hosts, report, now), shard => _record[shard], own.Cluster);
+        return new(settings, _watch.Look(hosts, report, now), shard => _record[shard], own.Cluster)
+        {
+            IsDrill = _record.IsAlone && settings.HoldsEffects && own.Cluster.Count == 1,
+        };
     }
 
     private void RecordOwnLeaders(SetView set, HostFacts own)

@@ -116,7 +116,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     {
         foreach (var host in HistoryRules.Candidates(shard).Take(1))
         {
-            if (!HistoryRules.IsDrill(set, shard) && HistoryRules.WhyNotYet(set, shard, host) is { } why)
+            if (!set.IsDrill && HistoryRules.WhyNotYet(set, shard, host) is { } why)
                 yield return new(
                     ProblemCode.PlacementBlocked, host,
                     $"{host} has restored or recovered the shard, and waits: {why}.");

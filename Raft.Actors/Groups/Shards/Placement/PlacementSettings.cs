@@ -19,8 +19,8 @@ internal sealed record PlacementSettings(string Set, int Shards, string ClusterI
     /// <summary>Whether this is the one host that founds shards: <c>raft.autopilot.founder</c>.</summary>
     public bool IsFounder { get; init; }
 
-    /// <summary>Whether it is its own only seed node, expects no other host and holds effects: a drill.</summary>
-    public bool ExpectsNoOther { get; init; }
+    /// <summary>Whether it has <c>raft.hold-effects</c>, which is only for drills.</summary>
+    public bool HoldsEffects { get; init; }
 
     /// <summary>The time between two reports.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);

@@ -78,7 +78,8 @@ internal sealed class Samples(int seed)
             new FetchBackup(s.Text(), s._random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
         [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),
         [typeof(ReplicaPlaced)] = _ => new ReplicaPlaced(),
-        [typeof(PlacementStored)] = s => new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]),
+        [typeof(PlacementStored)] = s =>
+            new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]) { IsAlone = s.Coin() },
         [typeof(HostReport)] = s => new HostReport(s.Text(), s._random.Next(), s.Node(), s.Number(), s.Number())
         {
             IsSetPlaced = s.Coin(),

@@ -42,6 +42,8 @@ internal static class PlacementMutants
     private static Mutant[] OfAHost =>
     [
         new("two restores of a shard both start", nameof(HistoryRules), "host => host != restored", "host => false"),
+        new("held effects make a drill", nameof(PlacementHost), "_record.IsAlone &&", ""),
+        new("a restore with --alone makes a drill", nameof(PlacementHost), "&& settings.HoldsEffects", ""),
         new("an old majority starts before it has heard the others", nameof(PlacementHost),
             "now - startedAt >= settings.StartLimit", "now >= startedAt"),
         new("a host whose release is refused counts as dead", nameof(HostWatch), "&& !host.IsRefused", ""),

@@ -42,12 +42,8 @@ internal static class HistoryRules
         if (!own.IsUnjoined || !own.Members.IsVoter(self)
             || (shard.Entry is { History: not 0 } && shard.IsCurrent(shard.Replicas[self])))
             return false;
-        return !IsDrill(set, shard) && (!hasJoined || WhyNotYet(set, shard, self) is not null);
+        return !set.IsDrill && (!hasJoined || WhyNotYet(set, shard, self) is not null);
     }
-
-    /// <summary>Whether this host was set up to practise a restore, and knows of no other one.</summary>
-    public static bool IsDrill(SetView set, ShardView shard) =>
-        set.Settings.ExpectsNoOther && shard.Entry is null && set.Cluster.Count == 1;
 
     /// <summary>The entry with which an operator's order gives up the data of a shard.</summary>
     public static ShardEntry GivenUp(ShardEntry entry) =>

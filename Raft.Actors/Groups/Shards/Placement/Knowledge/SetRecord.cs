@@ -12,6 +12,7 @@ internal sealed class SetRecord
     private readonly ShardEntry?[] _shards;
     private readonly PlacementSettings _settings;
     private readonly long _disk;
+    private readonly bool _wasAlone;
     private PlacementStored? _current;
     private HostEntry? _own;
 
@@ -21,7 +22,8 @@ internal sealed class SetRecord
     public SetRecord(PlacementSettings settings, PlacementStored? stored, long random)
     {
         (_settings, _shards) = (settings, new ShardEntry?[settings.Shards]);
-        (_disk, IsPlaced) = (stored?.Disk ?? random, stored is not null);
+        (_disk, IsPlaced) = (stored?.Disk ?? random, stored is { IsAlone: false });
+        _wasAlone = stored is { IsAlone: true };
         foreach (var host in stored?.Hosts ?? [])
             _hosts[host.Node] = host;
         foreach (var entry in stored?.Entries ?? [])
@@ -33,6 +35,9 @@ internal sealed class SetRecord
     /// Whether all hosts have had the setting. Only then is the record stored, and does anything move.
     /// </summary>
     public bool IsPlaced { get; set; }
+
+    /// <summary>Whether an operator has told the host to run alone, and it has heard of no other one since.</summary>
+    public bool IsAlone => _wasAlone && _hosts.Count <= 1;
 
     public IEnumerable<HostEntry> Hosts => _hosts.Values;
 

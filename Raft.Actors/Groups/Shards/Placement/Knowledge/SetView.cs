@@ -102,6 +102,12 @@ internal sealed class SetView
     /// <summary>The addresses of the members of Akka.Cluster that have never reported.</summary>
     public IReadOnlyList<string> Unnamed { get; }
 
+    /// <summary>
+    /// Whether this host practises a restore. That takes one explicit act for the folder and one for the start, so
+    /// that no single slip in production is enough.
+    /// </summary>
+    public bool IsDrill { get; init; }
+
     public HostView Self => this[Settings.Node];
 
     /// <summary>Whether any shard has ever had data. Then an empty one is missing, and not new.</summary>

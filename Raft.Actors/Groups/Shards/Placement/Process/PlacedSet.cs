@@ -43,8 +43,7 @@ internal sealed class PlacedSet
         Settings = new(any.Name, any.Count, node.ClusterId, self)
         {
             IsFounder = self.Address == autopilot.Founder,
-            ExpectsNoOther = node.HoldsEffects && autopilot is { BootstrapExpect: 1, Seeds: [var seed] }
-                && seed == self.Address,
+            HoldsEffects = node.HoldsEffects,
             Interval = autopilot.Interval,
             ReportLife = answersWithin > rounds ? answersWithin : rounds,
             Stabilisation = autopilot.Stabilisation,

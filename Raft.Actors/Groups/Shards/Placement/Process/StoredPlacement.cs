@@ -13,7 +13,7 @@ namespace Raft.Actors.Placement;
 /// <param name="system">The actor system of the plug-ins.</param>
 /// <param name="settings">The node and its plug-ins.</param>
 /// <param name="set">The name of the set.</param>
-internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings, string set)
+internal sealed class StoredPlacement(ActorSystem system, RaftSettings settings, string set)
 {
     private readonly PluginRecords _records = new(system, settings, $"{StoredNode.IdOf(set, settings.Node)}/placement");
 
@@ -44,14 +44,18 @@ internal sealed class StoredPlacement(ActorSystem system, NodeSettings settings,
         await Write(record with { Hosts = [.. changed] }).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Forgets the other hosts. A copied folder that is recovered to run alone must not report to them, because they
-    /// would take its history for the latest, and stop their replicas.
-    /// </summary>
-    public async Task ForgetOthers()
+    /// <summary>Stores <see cref="PlacementStored.IsAlone"/>, unless the set has no placement.</summary>
+    /// <param name="forgetsOthers">
+    /// Whether that replaces a record. A copied folder that is recovered to run alone must not report to the other
+    /// hosts, because they would take its history for the latest, and stop their replicas. A restore that finds a
+    /// record is no drill, since that begins with an empty folder.
+    /// </param>
+    public async Task MarkAlone(bool forgetsOthers)
     {
-        if (await Read().ConfigureAwait(false) is { Hosts.Count: > 0 } record)
-            await Write(record with { Hosts = [], Entries = [] }).ConfigureAwait(false);
+        var record = await Read().ConfigureAwait(false);
+        if (record is null ? settings.Replicas > 0 : forgetsOthers)
+            await Write(new(record?.Disk ?? Random.Shared.NextInt64(1, long.MaxValue), [], []) { IsAlone = true })
+                .ConfigureAwait(false);
     }
 
     /// <summary>

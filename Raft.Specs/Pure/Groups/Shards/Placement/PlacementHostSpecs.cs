@@ -8,6 +8,10 @@ namespace Raft.Specs.Pure.Operations;
 /// <summary>The decisions of one host, and of its empty nodes, that the simulation's seeds rarely reach.</summary>
 public sealed class PlacementHostSpecs
 {
+    private static readonly PlacementStored ToldAlone = new('d', [], []) { IsAlone = true };
+
+    private static readonly OwnReplica Restored = new(NodeStage.Waiting, MembersOf("d").In(1).From(new(0, 99), 0), 9);
+
     private int _seconds;
 
     [Fact]
@@ -112,25 +116,57 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
-    public void A_restored_replica_takes_no_role_beside_its_shard_or_a_rival_and_alone_only_in_a_drill()
+    public void A_restored_replica_takes_no_role_beside_its_shard_or_a_rival()
     {
-        var restored = new OwnReplica(NodeStage.Waiting, MembersOf("d").In(1).From(new(0, 99), 0), 9);
         var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
-        Assert.All(Rounds(30, set, host, restored), round => Assert.Empty(round.Admitted));
+        Assert.All(Rounds(30, set, host, Restored), round => Assert.Empty(round.Admitted));
 
         foreach (var other in "abc")
             set.Report(other, report => report with { Replicas = [] });
-        set.Report('a', report => report with { Replicas = [restored.Report(0, _ => false) with { Epoch = 2 }] });
-        Assert.Empty(Rounds(1, set, host, restored)[0].Admitted);
+        set.Report('a', report => report with { Replicas = [Restored.Report(0, _ => false) with { Epoch = 2 }] });
+        Assert.Empty(Rounds(1, set, host, Restored)[0].Admitted);
 
         set.Report('a', report => report with { Replicas = [] });
-        Assert.Equal([0], Rounds(1, set, host, restored)[0].Admitted);
+        Assert.Equal([0], Rounds(1, set, host, Restored)[0].Admitted);
+    }
 
-        Assert.Empty(Alone(set.SettingsOf('d')).Admitted);
-        Assert.Equal([0], Alone(set.SettingsOf('d') with { ExpectsNoOther = true }).Admitted);
+    [Theory]
+    [InlineData(true, true, 1, true)]
+    [InlineData(false, true, 1, false)]
+    [InlineData(true, false, 1, false)]
+    [InlineData(true, true, 0, false)]
+    [InlineData(true, true, 2, false)]
+    public void A_drill_was_told_to_run_alone_holds_effects_and_has_its_cluster_to_itself(
+        bool wasTold, bool holdsEffects, int members, bool starts)
+    {
+        var settings = new SetSketch("d", "d").SettingsOf('d') with { HoldsEffects = holdsEffects };
+        string[] cluster = ["d:1", "a:1"];
 
-        PlacementRound Alone(PlacementSettings settings) => new PlacementHost(settings, null, 1, TimeSpan.Zero)
-            .Round(new([restored], ["d:1"], default, null, 0, 0), TimeSpan.FromHours(1));
+        var round = LateRound(new(settings, wasTold ? ToldAlone : null, 1, TimeSpan.Zero), cluster[..members]);
+
+        Assert.Equal(starts, round.Admitted.Count == 1);
+    }
+
+    [Fact]
+    public void A_host_that_has_heard_its_set_is_no_drill_any_more()
+    {
+        var set = new SetSketch("abcd", "abc");
+        var host = new PlacementHost(set.SettingsOf('d') with { HoldsEffects = true }, ToldAlone, 1, TimeSpan.Zero);
+        host.Hear(set.ReportOf('a', 1), TimeSpan.Zero);
+
+        var round = LateRound(host, "d:1");
+
+        Assert.Empty(round.Admitted);
+        Assert.False(round.Unsaved!.IsAlone);
+    }
+
+    [Fact]
+    public void An_only_replica_that_was_restored_alone_waits_until_its_host_has_joined()
+    {
+        var settings = new SetSketch("d", "d").SettingsOf('d');
+        settings = settings with { Self = settings.Self with { Replicas = 1 } };
+
+        Assert.Empty(LateRound(new(settings, ToldAlone, 1, TimeSpan.Zero)).Admitted);
     }
 
     [Fact]
@@ -203,6 +239,9 @@ public sealed class PlacementHostSpecs
 
     private static (SetSketch, PlacementHost) Start(SetSketch set, char self) =>
         (set, new PlacementHost(set.SettingsOf(self), null, self, TimeSpan.Zero));
+
+    private static PlacementRound LateRound(PlacementHost host, params string[] cluster) =>
+        host.Round(new([Restored], cluster, default, null, 0, 0), TimeSpan.FromHours(1));
 
     /// <summary>Lets the host hear a, b and c, and decide, once in each second.</summary>
     private List<PlacementRound> Rounds(
