@@ -108,7 +108,13 @@ internal sealed record ReplicaDeleted(ClusterConfiguration Members) : RaftEvent
 
 /// <summary>The number of shards of a name. It has its own persistence id, and is in no node's ledger.</summary>
 /// <param name="Count">The number.</param>
-internal sealed record ShardsCounted(int Count) : RaftEvent;
+internal sealed record ShardsCounted(int Count) : RaftEvent
+{
+    /// <summary>
+    /// Whether the host knows that the set was founded. Without a replica, nothing else on its disk shows that.
+    /// </summary>
+    public bool HasExisted { get; init; }
+}
 
 /// <summary>
 /// A snapshot of the ledger, which replaces all earlier events. The snapshot plug-in stores it. A small image of the

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors;
 
@@ -20,6 +21,7 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(Context.System);
     private readonly Dictionary<string, int> _failures = [];
     private bool _hasExisted;
+    private bool _asksDisk = true;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -31,6 +33,7 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
         {
             case Due: Ask(); break;
             case Answered answered: Judge(answered.IsServed); break;
+            case Merged merged: (_hasExisted, _asksDisk) = (_hasExisted || merged.IsStored, !merged.IsStored); break;
             default: Unhandled(message); break;
         }
     }
@@ -71,12 +74,24 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
     {
         Timers.StartSingleTimer(nameof(Due), new Due(), Interval);
         _hasExisted |= answers.Any(answer => answer.IsServed);
+        if (_asksDisk && answers is [var any, ..])
+            AskDisk(any.Shard.Settings);
         foreach (var (shard, isServed) in answers)
         {
             var failures = _failures[shard.Name] = isServed ? 0 : _failures.GetValueOrDefault(shard.Name) + 1;
             shard.Link.Health.Placement = failures >= MostFailures && _hasExisted ? [Missing(shard)] : [];
         }
     }
+
+    /// <summary>After a restart, there may be nobody left to tell this host that the set has existed.</summary>
+    private void AskDisk(RaftSettings settings)
+    {
+        _asksDisk = false;
+        new StoredShardCount(Context.System, settings, set).MergeExistence(_hasExisted)
+            .PipeTo(Self, success: isStored => new Merged(isStored), failure: _ => new Merged(false));
+    }
+
+    private sealed record Merged(bool IsStored) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Due : INoSerializationVerificationNeeded;
 

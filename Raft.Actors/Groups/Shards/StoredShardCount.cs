@@ -27,4 +27,15 @@ internal sealed class StoredShardCount(ActorSystem system, NodeSettings settings
         var (number, _) = await _records.Last().ConfigureAwait(false);
         await _records.Write(number + 1, new ShardsCounted(count)).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the stored <see cref="ShardsCounted.HasExisted"/>.</summary>
+    /// <param name="isKnown">Whether the caller knows that the set has existed. Then that is stored first.</param>
+    public async Task<bool> MergeExistence(bool isKnown)
+    {
+        if (await _records.Last().ConfigureAwait(false) is not (var number, ShardsCounted stored))
+            return false;
+        if (isKnown && !stored.HasExisted)
+            await _records.Write(number + 1, stored with { HasExisted = true }).ConfigureAwait(false);
+        return isKnown || stored.HasExisted;
+    }
 }

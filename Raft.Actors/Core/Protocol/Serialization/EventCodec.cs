@@ -15,7 +15,7 @@ internal static class EventCodec
         Format.Record<ImagePart>("IP", Write, ReadImagePart),
         Format.Record<HighWaterMark>("HW", Write, ReadHighWaterMark),
         Format.Record<ReplicaDeleted>("XD", (to, e) => LogCodec.Write(to, 1, e.Members), ReadReplicaDeleted),
-        Format.Record<ShardsCounted>("XS", (to, e) => to.Numbers(e.Count), ReadShardsCounted),
+        Format.Record<ShardsCounted>("XS", (to, e) => to.Numbers(e.Count, e.HasExisted ? 1 : 0), ReadShardsCounted),
     ];
 
     private static ReplicaDeleted ReadReplicaDeleted(WireReader from)
@@ -34,9 +34,9 @@ internal static class EventCodec
 
     private static ShardsCounted ReadShardsCounted(WireReader from)
     {
-        Span<long> field = stackalloc long[2];
+        Span<long> field = stackalloc long[3];
         from.Numbers(field);
-        return new ShardsCounted((int)field[1]);
+        return new ShardsCounted((int)field[1]) { HasExisted = field[2] != 0 };
     }
 
     private static void Write(WireWriter to, NodeBootstrapped bootstrap)

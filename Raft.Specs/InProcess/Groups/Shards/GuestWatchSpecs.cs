@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Specs.Embedding.Admin;
 
@@ -15,12 +16,25 @@ public sealed class GuestWatchSpecs
         await bank.Online(0, "add", "n1", bank.AddressOf(1), "--group", "bank-1");
 
         await bank.Shop.Stop(0);
-        await Wait.Until("the other shards are missing", () => Missing() == BankHosts.Shards - 1);
+        await Wait.Until("the other shards are missing", () => Missing(bank) == BankHosts.Shards - 1);
 
         await bank.Start(0);
-        await Wait.Until("none is missing", () => Missing() == 0);
-
-        int Missing() =>
-            bank.Groups(1).Count(shard => shard.Problems().Any(one => one.Code == ProblemCode.ShardMissing));
+        await Wait.Until("none is missing", () => Missing(bank) == 0);
     }
+
+    [Fact]
+    public async Task A_host_without_any_replica_still_knows_after_a_restart_that_the_set_has_existed()
+    {
+        await using var bank = await new BankHosts(founders: 1).Start(0, 1);
+        var stored = new StoredShardCount(bank.Groups(1)[0].System, bank.Groups(1)[0].Settings, "bank");
+        await Wait.Until("the host has stored it", () => stored.MergeExistence(isKnown: false));
+
+        await bank.Shop.Stop();
+        await bank.Start(1);
+
+        await Wait.Until("all shards are missing", () => Missing(bank) == BankHosts.Shards);
+    }
+
+    private static int Missing(BankHosts bank) =>
+        bank.Groups(1).Count(shard => shard.Problems().Any(one => one.Code == ProblemCode.ShardMissing));
 }

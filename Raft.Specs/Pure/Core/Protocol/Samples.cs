@@ -73,7 +73,7 @@ internal sealed class Samples(int seed)
         [typeof(AllowFounding)] = s => new AllowFounding(s.Number()),
         [typeof(ListData)] = _ => ListData.Instance,
         [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
-        [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()),
+        [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()) { HasExisted = s.Coin() },
         [typeof(FetchBackup)] = s =>
             new FetchBackup(s.Text(), s._random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
         [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),

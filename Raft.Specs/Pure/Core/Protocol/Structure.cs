@@ -41,6 +41,7 @@ internal static class Structure
         nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),
+        nameof(ShardsCounted.HasExisted),
     ];
 
     /// <summary>The newer parts of a type.</summary>
