@@ -33,6 +33,9 @@ internal interface IShardRestoreEffects
     /// <summary>Gives an order to this host: see <see cref="ReplicaSteps.Serve"/>.</summary>
     Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null);
 
+    /// <summary>Gives up a host of a placed set until it runs again. Returns why that has failed, or null.</summary>
+    Task<string?> GiveUp(NodeId host, TimeSpan limit);
+
     /// <summary>Carries out the steps of a plan on this host's disk.</summary>
     Task Restore(RestorePlan plan);
 

@@ -22,14 +22,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public Task<ShardRestorePlan> Plan(Backup backup) => DriverOf(backup).Plan();
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
-    public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
-    {
-        // A placed set accepts a restored shard only when no host is left that could have another history.
-        foreach (var host in shard.Placed is null ? [] : without)
-            await ((Task)shard.Placed!.SetRemoved(host, isRemoved: true, mayReturn: true, timeout))
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return await DriverOf(backup).Run(plan, timeout).ConfigureAwait(false);
-    }
+    public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
+        DriverOf(backup).Run(plan, timeout);
 
     private ShardRestoreDriver DriverOf(Backup backup) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,

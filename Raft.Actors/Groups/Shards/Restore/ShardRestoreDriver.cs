@@ -67,6 +67,8 @@ internal sealed class ShardRestoreDriver(
     /// <exception cref="IOException">It has begun and is not complete. The message says what to do.</exception>
     public async Task<Dictionary<NodeId, string>> Run(ShardRestorePlan plan, TimeSpan timeout)
     {
+        if (effects.Placed is not null)
+            await GiveUpHosts(timeout).ConfigureAwait(false);
         var stopped = await Require(plan.Members, ShardStep.Stop).ConfigureAwait(false);
         // Only stopped members cannot change any more. An earlier restore may have finished since they were asked.
         if ((WhyNotAgain(stopped.Values) ?? WhyNotAsPlanned(plan, stopped.Values)) is { } outdated)
@@ -134,6 +136,18 @@ internal sealed class ShardRestoreDriver(
         }
 
         return reports;
+    }
+
+    /// <summary>A placed set accepts a restored shard only when no host is left that may have another one.</summary>
+    private async Task GiveUpHosts(TimeSpan timeout)
+    {
+        foreach (var host in without)
+        {
+            if (await effects.GiveUp(host, timeout).ConfigureAwait(false) is { } failure)
+                throw new IOException(
+                    $"{shard.Group} is unchanged, because giving up {host} has failed: {failure} Then repeat the "
+                    + "restore");
+        }
     }
 
     private async Task AwaitMembers(ShardRestorePlan plan, TimeSpan timeout)

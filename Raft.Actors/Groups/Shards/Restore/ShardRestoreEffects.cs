@@ -33,6 +33,18 @@ internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : ISha
 
     public Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null) => _groups.Keeper.Serve(order, first);
 
+    public async Task<string?> GiveUp(NodeId host, TimeSpan limit)
+    {
+        try
+        {
+            return await shard.Placed!.SetRemoved(host, isRemoved: true, mayReturn: true, limit).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return $"{shard.Settings.Node} has not stored that in time, and may still do so. Check its disk.";
+        }
+    }
+
     public async Task Restore(RestorePlan plan)
     {
         await OwnDisk.Restore(plan, backup.CopyImageTo).ConfigureAwait(false);

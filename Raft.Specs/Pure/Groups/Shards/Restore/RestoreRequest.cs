@@ -52,6 +52,8 @@ internal sealed class RestoreRequest(ShardWorld world, ShardHost host, (byte[] F
 
     public Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null) => host.Serve(order, first);
 
+    public Task<string?> GiveUp(NodeId gone, TimeSpan limit) => throw new NotSupportedException("it is not placed");
+
     public async Task Restore(RestorePlan plan)
     {
         using var backup = Open();
