@@ -58,6 +58,9 @@ internal sealed class PlacedHosts : IAsyncDisposable
 
     public Action<IServiceCollection> Services { get; init; } = _ => { };
 
+    /// <summary>Adds the set with another machine than <see cref="Bank"/>; or null.</summary>
+    public Action<AkkaConfigurationBuilder, IConfigurationSection>? OtherMachine { get; init; }
+
     public IReadOnlyCollection<int> Running => _running;
 
     public string Backup => Path.Combine(Shop.Folder, "bank.raft");
@@ -158,6 +161,9 @@ internal sealed class PlacedHosts : IAsyncDisposable
         return result;
     }
 
+    private void AddBank(AkkaConfigurationBuilder akka, IConfigurationSection section) => akka.WithRaftShards<Bank>(
+        "bank", Accounts.Length, section, request => (request as Deposit)?.Account ?? ((BalanceOf)request).Account);
+
     private void AddServices(IServiceCollection services) => Services(services
         .AddAkka("shop", (akka, provider) =>
         {
@@ -167,10 +173,8 @@ internal sealed class PlacedHosts : IAsyncDisposable
                 .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend)
                 .WithRemoting("127.0.0.1", _ports[host], "127.0.0.1")
                 .WithRaftRemoting(section)
-                .WithClustering(new() { SeedNodes = [$"akka.tcp://shop@{AddressOf(Seed)}"], Roles = ["raft"] })
-                .WithRaftShards<Bank>(
-                    "bank", Accounts.Length, section,
-                    request => (request as Deposit)?.Account ?? ((BalanceOf)request).Account);
+                .WithClustering(new() { SeedNodes = [$"akka.tcp://shop@{AddressOf(Seed)}"], Roles = ["raft"] });
+            (OtherMachine ?? AddBank)(akka, section);
         })
         .AddRaftClient<Bank>("bank"));
 }

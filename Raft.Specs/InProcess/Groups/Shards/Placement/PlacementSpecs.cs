@@ -118,6 +118,40 @@ public sealed class PlacementSpecs
         Assert.Contains("are placed", (await Assert.ThrowsAsync<RaftConfigException>(() => bank.Start(3))).Message);
     }
 
+    [Fact]
+    public async Task A_hand_placed_set_becomes_placed_in_a_rolling_restart_and_a_deleted_replica_returns()
+    {
+        await using var bank = new PlacedHosts(size: 4, shards: 2);
+        (bank.Settings["autopilot:enabled"], bank.Settings["autopilot:replicas"]) = ("false", "0");
+        foreach (var host in (int[])[0, 1, 2])
+            bank.Settings[$"members:n{host}"] = bank.AddressOf(host);
+        await bank.Start(0, 1, 2);
+        await Wait.For("the order succeeds", () => bank.Raft("bootstrap"), result => result.Code == 0);
+        await bank.Deposit(1);
+        (bank.Settings["members:n3"], bank.Settings["join"]) = (bank.AddressOf(3), "true");
+        await bank.Start(3);
+        await bank.Online(0, "add", "n3", bank.AddressOf(3), "--group", "bank-1");
+        await bank.Online(0, "remove", "n2", "--group", "bank-1");
+        await bank.ShardsOf(2).Groups[0].Stop();
+        Assert.True(await RaftGroups.Get(bank.SystemOf(2)).Delete("bank-1", Wait.Limit));
+
+        (bank.Settings["autopilot:enabled"], bank.Settings["autopilot:replicas"]) = ("true", "3");
+        foreach (var host in (int[])[3, 2, 1, 0])
+        {
+            bank.Settings["join"] = host == 3 ? "true" : "false";
+            await bank.Stop(host);
+            bank.Seed = bank.Running.First();
+            await bank.Start(host);
+            await bank.Deposit(1, host);
+        }
+
+        await bank.Settled();
+        await bank.Online(0, "remove", "n1");
+        Assert.Equal([2, 0, 2, 2], bank.Running.Select(bank.ReplicasOn));
+        foreach (var host in bank.Running)
+            Assert.All(await bank.Balances(host), balance => Assert.Equal(5, balance));
+    }
+
     private static IAsyncEnumerable<RaftChange<RaftMap<string, long>>> FeedOf(
         RaftGroup shard, CancellationToken cancel) => shard.Client.For<Bank>().Changes(cancel);
 

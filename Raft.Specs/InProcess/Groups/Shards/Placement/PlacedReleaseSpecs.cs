@@ -1,0 +1,48 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Hosting;
+using Raft.Specs.Pure.Typed;
+
+namespace Raft.Specs.Embedding.Admin;
+
+/// <summary>An application starts while placement holds a shard, but not if its release changes the past.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class PlacedReleaseSpecs
+{
+    [Fact]
+    public async Task A_refused_release_fails_the_start_while_another_shard_is_held()
+    {
+        var price = new StrongBox<long>(10);
+        await using var hosts = new PlacedHosts(size: 2)
+        {
+            Services = services => services.AddSingleton(price),
+            OtherMachine = (akka, section) => akka.WithRaftShards<PricedCafe>("bank", 4, section, _ => ""),
+        };
+        (hosts.Settings["autopilot:replicas"], hosts.Settings["replay:onChange"]) = ("1", "stop");
+        await hosts.Found(0, 1);
+        var own = Enumerable.Range(0, 4).Where(shard => hosts.HostsOf(shard) is [0]).ToList();
+        var (held, used) = (own[0], own[1]);
+        await Sell();
+        await hosts.Stop(0, 1);
+        await hosts.Offline(0, 0, "recover", "--shards", $"{held + 1}", "--yes");
+
+        price.Value = 12;
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => hosts.Start(0));
+        Assert.Contains("would change the past", refusal.Message);
+        // A hold lets the application start, so it must not begin before all replays are checked.
+        Assert.False(hosts.SetOf(0).WhenHolding.IsCompleted);
+
+        await hosts.Stop(0);
+        price.Value = 10;
+        await hosts.Start(0);
+        Assert.True(Shard(held).IsHeldByPlacement);
+        await Shard(used).Link.Started.WaitAsync(Wait.Limit);
+        Assert.Equal(20, await Sell());
+
+        RaftGroup Shard(int index) => RaftGroups.Get(hosts.SystemOf(0)).Latest($"bank-{index + 1}")!;
+        async Task<long> Sell() => await Shard(used).Client.For<Cafe>().Send(new Cafe.Sell());
+    }
+
+    private sealed class PricedCafe(StrongBox<long> price) : Cafe(price.Value);
+}
