@@ -34,7 +34,7 @@ internal static class GroupHealth
     /// The problems, the most severe first. A placed shard on other hosts has those that they report.
     /// </summary>
     public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
-        group.Own.Sight is { IsElsewhere: true } ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
+        group.Own.IsPlacedElsewhere ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
 
     /// <summary>The problems of a shard that runs on other hosts.</summary>
     public static IReadOnlyList<GroupProblem> ProblemsElsewhere(this RaftGroup shard) =>

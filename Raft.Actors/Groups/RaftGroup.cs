@@ -27,13 +27,13 @@ public sealed class RaftGroup : IClientSource
         Settings = recipe.Settings;
         Client = client;
         Local = local;
-        Judge = recipe.Judge ?? new GroupProblems(Name) { PlacedSet = Link.Sight is null ? null : Link.Shard!.Name };
+        Judge = recipe.Judge ?? new GroupProblems(Name) { PlacedSet = Placed?.Settings.Set };
         Journal = recipe.Journal?.Invoke(this);
         ShutdownTransferLimit = recipe.TransferLimit ?? TimeSpan.Zero;
         Recipe = recipe.Shard is null ? null : recipe;
         _leadership = new Lazy<Leadership>(() => new Leadership(system, Name, Settings.Node, Node, Link.Role)
         {
-            Next = Link.Sight is null ? null : NextLeadership,
+            Next = Placed is null ? null : NextLeadership,
         });
         Nodes.Add(Node, this);
     }
@@ -100,6 +100,9 @@ public sealed class RaftGroup : IClientSource
 
     /// <summary>The placement of its set, or null.</summary>
     internal Placement.PlacedSet? Placed => RaftGroups.Get(System).PlacementOf(Link.Shard?.Name);
+
+    /// <summary>The shard in the latest round of that placement, or null.</summary>
+    internal Placement.ShardView? PlacedShard => Placed?.Latest?.View.Shards[Link.Shard!.Index];
 
     /// <summary>Whether the node has read its disk, and waits for placement's permission. It answers nothing.</summary>
     internal bool IsHeldByPlacement => Placed?.IsWaiting(Link.Shard!.Index) == true;

@@ -71,7 +71,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
 
     /// <summary>The empty node of a placed shard would show no state, no timers and no failures.</summary>
     private static Func<GroupSite, HttpContext, Task> OnlyWithReplica(Func<GroupSite, HttpContext, Task> serve) =>
-        (site, context) => site.Group.Own.Sight is { IsElsewhere: true }
+        (site, context) => site.Group.Own.IsPlacedElsewhere
             ? SetsApi.NoReplica(context, $"{site.Group.Name}, whose hosts are {string.Join(", ", site.Members)}")
             : serve(site, context);
 
@@ -94,7 +94,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         var health = !isGuest && own.Status == HealthStatus.Unhealthy ? own
             : problems is [var first, ..] ? HealthCheckResult.Degraded(first.Text(withDetail: true))
             : HealthCheckResult.Healthy();
-        var placed = isGuest ? group.Placed?.Latest?.View.Shards[group.Link.Shard!.Index] : null;
+        var placed = isGuest ? group.PlacedShard : null;
         return new JsonObject
         {
             ["name"] = group.Name,

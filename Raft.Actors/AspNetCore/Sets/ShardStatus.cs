@@ -46,7 +46,7 @@ internal static class ShardStatus
             ],
             [.. GroupProblemBody.Of(group.Judge.Of(answers), isAdmin).UnionBy(heard, one => (one.Code, one.Member))])
         {
-            Bytes = best.StateBytes ?? group.Placed?.Latest?.View.Shards[group.Link.Shard!.Index].Lead?.MemoryBytes,
+            Bytes = best.StateBytes ?? group.PlacedShard?.Lead?.MemoryBytes,
             Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
         };
     }

@@ -11,10 +11,10 @@ namespace Raft.Actors.Backups;
 /// Runs the <see cref="BackupSchedule"/> of a group for as long as its node runs. A set has one, with its first shard.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the actor")]
-internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
+internal sealed class BackupActor(RaftGroup group, BackupParticipants participants) : UntypedActor, IWithTimers
 {
     private readonly BackupSchedule _schedule = new(group.Settings.Node, group.Settings.Backups.Every);
-    private readonly BackupWriter _writer = new(group, Context.GetLogger());
+    private readonly BackupWriter _writer = new(group, participants, Context.GetLogger());
     private readonly IPeers _peers = group.Own.Peers.ForClient();
     private readonly CancellationTokenSource _stop = new();
     private Task<DateTimeOffset?>? _search;
@@ -24,22 +24,13 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
 
     private TimeSpan Now => group.Link.Health.Age;
 
-    /// <summary>The first shard of a placed set. It moves, so all hosts take part, also those without it.</summary>
-    private Placement.ShardView? Placed => group.Placed?.Latest?.View.Shards[0];
-
-    /// <summary>The nodes that decide who writes; null if this one is not among them.</summary>
-    private ClusterConfiguration? Participants => group.Placed?.Latest?.View is { } set
-        ? ClusterConfiguration.Of(
-            set.Hosts.Where(host => host.IsLive).Select(host => new Member(host.Node, host.Entry.Address)))
-        : group.Own.IsElsewhere ? null : group.Link.Members ?? ClusterConfiguration.Empty;
-
     /// <summary>Starts the actor if the node needs one.</summary>
     public static void StartFor(RaftGroup group)
     {
         if (group.Link.Shard is { Index: > 0 })
             return;
         if (group.Settings.Backups.IsScheduled)
-            group.System.ActorOf(Props.Create(() => new BackupActor(group)));
+            group.System.ActorOf(Props.Create(() => new BackupActor(group, BackupParticipants.Of(group))));
         else if (group.Settings.Backups.Folder is not null || group.Settings.BackupTarget is not null)
             group.System.Log.Warning(
                 "{0} has a destination for backups, but this process writes none. To schedule them, set "
@@ -67,35 +58,34 @@ internal sealed class BackupActor(RaftGroup group) : UntypedActor, IWithTimers
         }
 
         // A host that is no member hears nothing of the backups.
-        var takesPart = Participants is not null;
+        var takesPart = participants.Nodes is not null;
         group.Link.Health.Backups = takesPart ? _schedule.Report(Now) : null;
         group.Link.Health.Report(_schedule, takesPart ? [.. _schedule.Symptoms(Now)] : []);
     }
 
     private void Hear(NodeStatus status)
     {
-        if (Placed is not null || status.History == group.KnownStatus().History)
+        if (participants.Include(status))
             _schedule.Hear(status.Node, status.Backups);
     }
 
     private void NextRound()
     {
         Timers.StartSingleTimer(nameof(RoundEnded), RoundEnded.Instance, _schedule.Round);
-        var serves = Placed?.IsServed ?? (group.Link.Serving.IsReady && !group.Own.IsOut);
+        var serves = participants.IsServed;
         if (serves)
         {
             _schedule.Serves(Now);
             SearchFolder();
         }
 
-        _schedule.CanWrite = serves && _knowsFolder && _writer.Missing().Count == 0;
+        _schedule.CanWrite = serves && _knowsFolder && participants.MissingShards().Count == 0;
         var time = group.Time.GetUtcNow();
-        if (serves && _knowsFolder
-            && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), Placed?.Leader ?? group.Link.Role.Now?.Leader))
+        if (serves && _knowsFolder && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), participants.Leader))
             _ = Write(time, Self);
 
         _schedule.BeginRound(Now);
-        if (Participants is not { Members.IsEmpty: false } members)
+        if (participants.Nodes is not { Members.IsEmpty: false } members)
             return;
         _peers.UpdateMembers(members);
         foreach (var member in members.Members.Keys.Where(one => one != group.Settings.Node))

@@ -12,8 +12,9 @@ namespace Raft.Actors.Backups;
 /// folder, or go to the application's target.
 /// </summary>
 /// <param name="group">The node of a group, or that of a set's first shard.</param>
+/// <param name="participants">Those of its schedule.</param>
 /// <param name="log">The log.</param>
-internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
+internal sealed class BackupWriter(RaftGroup group, BackupParticipants participants, ILoggingAdapter log)
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
@@ -27,12 +28,6 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
 
     private IEnumerable<string> Shards => ShardPlace.All(Name, _set?.Count ?? 0).Select(shard => shard.Group);
 
-    /// <summary>
-    /// The shards of the set that do not run in this process, or of which it is no member. A placed set fetches those.
-    /// </summary>
-    public List<string> Missing() => group.Placed is not null ? [] :
-        [.. Shards.Where(shard => RaftGroups.Get(group.System).Find(shard) is not { Own.IsElsewhere: false })];
-
     /// <summary>Warns of a folder on the data's disk. Returns the time of its last backup of this history.</summary>
     public Task<DateTimeOffset?> InspectFolder() => InBackground(() =>
     {
@@ -44,9 +39,7 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
             log.Warning(
                 "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
                 + "and can fill it. Set raft.backup.folder to another volume", Name, path);
-        var history = group.Own.Sight?.Entry is { } placed
-            ? (placed.History, placed.Members.Epoch)
-            : (group.Link.History?.Id, group.Link.Members?.Epoch);
+        var history = participants.History;
         return Task.FromResult(Folder.LastTime(
             group.Time.GetUtcNow(), record => (record.History?.Id, record.Snapshot.Configuration.Epoch) == history));
     });
@@ -76,7 +69,7 @@ internal sealed class BackupWriter(RaftGroup group, ILoggingAdapter log)
 
     private async Task<string> Store(DateTimeOffset time, CancellationToken cancel)
     {
-        if (Missing() is [_, ..] missing)
+        if (participants.MissingShards() is [_, ..] missing)
             throw new InvalidOperationException(
                 $"no host with a schedule runs all shards, and this one lacks {ShardPlace.Names(missing)}. Add one "
                 + "host to all shards, for example as a learner, or schedule raft backup instead");

@@ -140,7 +140,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         if ((Own is null ? "this process has no node of the group" : Own.EndedBecause) is { } reason)
             return Requests.Refusal(call, mayLeave ? $"no other member serves, and {reason}" : reason);
         if (IsUnproven && call.Request is ClientCommand or OpenSession)
-            return Requests.Refusal(call, Own!.Sight is { IsElsewhere: true }
+            return Requests.Refusal(call, Own!.IsPlacedElsewhere
                 ? "the shard is on other hosts, and none of them serves now"
                 : "this node has started again, and has not joined its group yet");
         Own!.Actor.Tell(call, gateway);

@@ -21,10 +21,13 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public bool CannotServe => IsOut || Link.Health.Disk.DelaysRequests;
 
     /// <summary>Whether it would not serve however long a request waited.</summary>
-    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || Sight is { IsElsewhere: true };
+    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || IsPlacedElsewhere;
 
     /// <summary>What its host knows of a shard of a placed set, once that is founded. Otherwise null.</summary>
     public Consensus.ShardSight? Sight => Link.Sight?.Invoke() is { IsSetFounded: true } sight ? sight : null;
+
+    /// <summary>Whether placement has its shard's voters on other hosts.</summary>
+    public bool IsPlacedElsewhere => Sight is { IsElsewhere: true };
 
     /// <summary>
     /// Whether it is a replica of a shard that has no log and finds no leader. Its members are only those of the host's
