@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Actors.Threads;
 using Raft.Actors.Timing;
 
 namespace Raft.Actors.Client;
@@ -122,34 +121,8 @@ public sealed class Leadership
     }
 
     /// <summary>The part of <see cref="RunWhileLeader"/> for one node. Returns whether the work has ended.</summary>
-    internal async Task<bool> RunOnThisNode(Func<CancellationToken, Task> work, CancellationToken stop)
-    {
-        try
-        {
-            while (await WaitUntilLeader(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(false))
-            {
-                var (lost, leading) = (new CancellationTokenSource(), _role.Leading);
-                if (leading.IsCancellationRequested)
-                    continue;
-                using var stopped = stop.UnsafeRegister(_ => Cancel(lost), null);
-                using var deposed = leading.UnsafeRegister(_ => Cancel(lost), null);
-                if (await IsDone(work(lost.Token), lost.Token).ConfigureAwait(false))
-                    return true;
-            }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-        }
-        catch (Exception failed) when (!_ended.IsCancellationRequested)
-        {
-            _log.Warning(
-                "A job of RunWhileLeader in group {0} has failed, and does not start again on this node: {1}. To keep "
-                + "it running, catch the exception in the job", _now.Group, failed.Message);
-            throw;
-        }
-
-        return false;
-    }
+    internal Task<bool> RunOnThisNode(Func<CancellationToken, Task> work, CancellationToken stop) =>
+        new LeaderWork(this, _role, _time, _log, _ended).Run(work, stop);
 
     /// <summary>Waits until this node is the leader.</summary>
     /// <param name="timeout">The time limit.</param>
@@ -199,40 +172,6 @@ public sealed class Leadership
             .ConfigureAwait(false)
             ? (next.Leader, next.Term)
             : (null, Term);
-    }
-
-    private static async Task<bool> IsDone(Task work, CancellationToken cancelled)
-    {
-        try
-        {
-            await work.ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (cancelled.IsCancellationRequested)
-        {
-        }
-
-        return !cancelled.IsCancellationRequested;
-    }
-
-    /// <summary>A job's callbacks run neither on the node's thread nor on the pool, which may be blocked.</summary>
-    private void Cancel(CancellationTokenSource job)
-    {
-        if (_time is ManualTime manual)
-            manual.Post(Run);
-        else
-            WorkerThreads.Callbacks.Run(Run);
-
-        void Run()
-        {
-            try
-            {
-                job.Cancel();
-            }
-            catch (AggregateException broken)
-            {
-                _log.Error(broken, "A cancellation callback of a job in group {0} has failed", Group);
-            }
-        }
     }
 
     private async Task<bool> Wait(Func<LeadershipChanged, bool> holds, TimeSpan timeout, CancellationToken cancel)

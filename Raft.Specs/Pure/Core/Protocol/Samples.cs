@@ -3,10 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Specs.Pure.Protocol;
 
 /// <summary>Random messages and events of each type. The same seed gives the same values.</summary>
-internal sealed class Samples(int seed)
+internal sealed class Samples(int seed) : SampleParts(seed)
 {
-    private readonly Random _random = new(seed);
-
     /// <summary>A function for each type that has a format.</summary>
     private static readonly Dictionary<Type, Func<Samples, object>> Draws = new()
     {
@@ -19,12 +17,12 @@ internal sealed class Samples(int seed)
         {
             TraceParent = s.TraceParent(),
             Epoch = s.Coin() ? s.Number() : null,
-            Level = s.Coin() ? s._random.Next() : null,
-            LibraryLevel = s._random.Next(3),
+            Level = s.Coin() ? s.Random.Next() : null,
+            LibraryLevel = s.Random.Next(3),
             UtcMs = s.Number(),
-            Shards = s._random.Next(40),
-            StoredVersion = s._random.Next(5),
-            Classes = s.Coin() ? [0, 1002 + s._random.Next(5)] : null,
+            Shards = s.Random.Next(40),
+            StoredVersion = s.Random.Next(5),
+            Classes = s.Coin() ? [0, 1002 + s.Random.Next(5)] : null,
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
         [typeof(Bundle)] = s => new Bundle(
@@ -73,14 +71,14 @@ internal sealed class Samples(int seed)
         [typeof(AllowFounding)] = s => new AllowFounding(s.Number()),
         [typeof(ListData)] = _ => ListData.Instance,
         [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
-        [typeof(ShardsCounted)] = s => new ShardsCounted(s._random.Next()) { HasExisted = s.Coin() },
+        [typeof(ShardsCounted)] = s => new ShardsCounted(s.Random.Next()) { HasExisted = s.Coin() },
         [typeof(FetchBackup)] = s =>
-            new FetchBackup(s.Text(), s._random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
+            new FetchBackup(s.Text(), s.Random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
         [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),
         [typeof(ReplicaPlaced)] = _ => new ReplicaPlaced(),
         [typeof(PlacementStored)] = s =>
             new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]) { IsAlone = s.Coin() },
-        [typeof(HostReport)] = s => new HostReport(s.Text(), s._random.Next(), s.Node(), s.Number(), s.Number())
+        [typeof(HostReport)] = s => new HostReport(s.Text(), s.Random.Next(), s.Node(), s.Number(), s.Number())
         {
             IsSetPlaced = s.Coin(),
             IsSteady = s.Coin(),
@@ -95,7 +93,7 @@ internal sealed class Samples(int seed)
         [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
         {
             Members = s.Configuration(),
-            BackupLevel = s._random.Next(),
+            BackupLevel = s.Random.Next(),
         },
         [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text())
         {
@@ -123,7 +121,7 @@ internal sealed class Samples(int seed)
             PreviousPosition = s.Number(),
             LeaseMs = s.Number(),
             IsFromLeader = s.Coin(),
-            Shards = s._random.Next(40),
+            Shards = s.Random.Next(40),
             ChangesSince = s.Coin() ? s.Number() : null,
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
             History = s.Joined(),
@@ -136,9 +134,9 @@ internal sealed class Samples(int seed)
         {
             DivergedAt = s.Coin() ? s.Number() : 0,
             IsCopy = s.Coin(),
-            Witness = s.Coin() ? null : new(s._random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
+            Witness = s.Coin() ? null : new(s.Random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
             {
-                Sample = s.Coin() ? null : new(s.Number(), s._random.Next(1, 2000), (ulong)s.Number()),
+                Sample = s.Coin() ? null : new(s.Number(), s.Random.Next(1, 2000), (ulong)s.Number()),
                 Difference = s.Coin() ? null : new(s.Number() | 1, s.Number(), s.Coin()),
                 IsDisputed = s.Coin(),
             },
@@ -156,19 +154,19 @@ internal sealed class Samples(int seed)
             s.Number(),
             (IClientRequest)s.DrawOneOf(t => t.IsAssignableTo(typeof(IClientRequest))
                 && t != typeof(ClientCall) && t != typeof(CallBatch)),
-            s._random.Next(100_000),
+            s.Random.Next(100_000),
             s.Coin())
         {
             TraceParent = s.TraceParent(),
-            Version = s._random.Next(1, 4),
-            FrameBytes = s._random.Next(),
+            Version = s.Random.Next(1, 4),
+            FrameBytes = s.Random.Next(),
             History = s.Number(),
-            ShardNumber = s._random.Next(40),
+            ShardNumber = s.Random.Next(40),
             Rights = s.Number(),
-            Shards = s._random.Next(40),
+            Shards = s.Random.Next(40),
             WantsRelay = s.Coin(),
         },
-        [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s._random.Next()),
+        [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s.Random.Next()),
         [typeof(FetchPart)] = s => new FetchPart(s.Number(), s.Coin() ? s.Number() : null),
         [typeof(AnswerPart)] = s => new AnswerPart(s.Number(), s.Number(), s.Bytes(), s.Coin()),
         [typeof(ReleaseAnswer)] = s => new ReleaseAnswer(s.Number()),
@@ -178,7 +176,7 @@ internal sealed class Samples(int seed)
         },
         [typeof(ClientRead)] = s => new ClientRead(s.Bytes(), s.OneOf<ReadConsistency>())
         {
-            MaxStalenessMs = s._random.Next(100_000),
+            MaxStalenessMs = s.Random.Next(100_000),
             MinIndex = s.Coin() ? s.Number() : null,
         },
         [typeof(GetStatus)] = _ => GetStatus.Instance,
@@ -210,7 +208,7 @@ internal sealed class Samples(int seed)
         [typeof(ResetState)] = s => new ResetState(s.Node()),
         [typeof(TakeSnapshot)] = _ => TakeSnapshot.Instance,
         [typeof(GetBackup)] = _ => GetBackup.Instance,
-        [typeof(ReadLog)] = s => new ReadLog(s.Number(), s._random.Next(ReadLog.MaxCount)),
+        [typeof(ReadLog)] = s => new ReadLog(s.Number(), s.Random.Next(ReadLog.MaxCount)),
         [typeof(LogPage)] = s => new LogPage(s.Number(), s.Number(), s.Number(), s.Entries()),
         [typeof(GetStateHash)] = s => new GetStateHash(s.Number()),
         [typeof(StateHash)] = s => new StateHash(s.Number(), s.Hash()) { State = s.Hash() },
@@ -234,178 +232,6 @@ internal sealed class Samples(int seed)
     private object DrawOneOf(Func<Type, bool> which)
     {
         var types = Types.Where(which).ToList();
-        return Draw(types[_random.Next(types.Count)]);
+        return Draw(types[Random.Next(types.Count)]);
     }
-
-    private bool Coin() => _random.Next(2) == 0;
-
-    private T OneOf<T>()
-        where T : struct, Enum
-    {
-        var values = Enum.GetValues<T>();
-        return values[_random.Next(values.Length)];
-    }
-
-    private long Number() => _random.Next(6) switch
-    {
-        0 => 0,
-        1 => _random.Next(1, 128),
-        2 => _random.Next(),
-        3 => _random.NextInt64(),
-        4 => -_random.NextInt64(),
-        _ => Coin() ? long.MaxValue : long.MinValue,
-    };
-
-    private string Text() => _random.Next(4) switch
-    {
-        0 => "",
-        1 => "the cluster's name, überall 集群 🗳",
-        2 => new string('x', _random.Next(1, 300)),
-        _ => "kv-" + _random.Next(),
-    };
-
-    private string? TraceParent() => Coin() ? $"00-{_random.NextInt64():x32}-{_random.NextInt64():x16}-01" : null;
-
-    private NodeId Node() => new("node-" + _random.Next(1, 10));
-
-    private NodeId? NodeOrNull() => Coin() ? Node() : null;
-
-    private ReadOnlyMemory<byte> Bytes()
-    {
-        var length = _random.Next(4) switch { 0 => 0, 1 => _random.Next(1, 10), 2 => 128, _ => _random.Next(3000) };
-        var bytes = new byte[length];
-        _random.NextBytes(bytes);
-        return bytes;
-    }
-
-    private ClusterConfiguration Configuration()
-    {
-        var names = Enumerable.Range(1, _random.Next(8)).Select(i => new NodeId($"node-{i}")).ToList();
-        if (names.Count == 0)
-            return ClusterConfiguration.Empty;
-        return ClusterConfiguration.Create(
-            names.Select(
-                name => new Member(
-                    name, $"10.0.0.{_random.Next(255)}:{_random.Next(65536)}", _random.Next(101), Number())
-                {
-                    Levels = new(_random.Next(3), _random.Next(2)),
-                }),
-            names.Take(_random.Next(1, names.Count + 1)),
-            Coin() ? names.Skip(_random.Next(names.Count)) : null,
-            Coin() ? names.Where(_ => Coin()) : null,
-            names.Where(_ => _random.Next(8) == 0))
-            .At(new(_random.Next(3), _random.Next(2)))
-            .From(new(Number(), Number()) { Jump = Number() }, _random.Next(6));
-    }
-
-    private SnapshotHeader Header() =>
-        new(Number(), Number(), Number(), Configuration(), Number(), (uint)_random.NextInt64(uint.MaxValue))
-        {
-            LastChange = Number(),
-        };
-
-    private NodeBootstrapped Bootstrap() => new(Text(), Node(), Number(), Configuration());
-
-    private List<LogEntry> Entries()
-    {
-        var first = _random.NextInt64(1, 1L << 40);
-        return [.. Enumerable.Range(0, _random.Next(6)).Select(i => Entry(first + i))];
-    }
-
-    private LogEntry Entry(long index)
-    {
-        var kind = OneOf<EntryKind>();
-        return new LogEntry
-        {
-            Index = index,
-            Term = Number(),
-            Kind = kind,
-            ClockMs = Number(),
-            Session = Number(),
-            Sequence = Number(),
-            Acknowledged = Number(),
-            Payload = kind == EntryKind.Command ? Bytes() : default,
-            Configuration = kind is EntryKind.Configuration or >= EntryKind.Level ? Configuration() : null,
-        };
-    }
-
-    private ulong? Hash() => Coin() ? (ulong)Number() : null;
-
-    private HashReport[]? Reports() => Coin() ? null :
-    [
-        .. Enumerable.Range(0, _random.Next(1, 3)).Select(_ => new HashReport(
-            Node(), Number(), _random.Next(9), Coin(),
-            [.. Enumerable.Range(0, _random.Next(3)).Select(_ => new Checkpoint(Number(), Hash(), Hash()))])
-        {
-            DivergedAt = Number(),
-            IsCopy = Coin(),
-            ReplayGeneration = _random.Next(3),
-            HashKind = _random.Next(3),
-        }),
-    ];
-
-    private JoinedHistory? Joined() => Coin() ? new JoinedHistory(Number(), Number()) : null;
-
-    private HostEntry Host() => new(Node(), Text())
-    {
-        Version = Number(),
-        Zone = Text(),
-        Replicas = _random.Next(10),
-        Disk = Number(),
-        Levels = new(_random.Next(), _random.Next(3)),
-        Classes = Coin() ? [0, 1002] : null,
-        IsRefused = Coin(),
-        RemovalVersion = Number(),
-        RemovedDisk = Coin() ? Number() : null,
-        MayReturn = Coin(),
-    };
-
-    private ShardEntry Shard() =>
-        new(_random.Next(), Number(), Number(), Configuration()) { Term = Number(), Index = Number() };
-
-    private ReplicaReport Replica() =>
-        new(_random.Next(), (ReplicaTraits)_random.Next(128), Number(), Coin() ? Number() : null, Number())
-        {
-            Lead = Coin() ? null : new(Number(), Coin(), Number(), Number())
-            {
-                IsFull = Coin(),
-                Unwell = [Node(), Node()],
-                Silent = [Node()],
-                Emptied = [Node()],
-            },
-        };
-
-    private NodeStatus Status() => new()
-    {
-        Node = Node(),
-        Role = OneOf<NodeRole>(),
-        Term = Number(),
-        Leader = NodeOrNull(),
-        VotedFor = NodeOrNull(),
-        CommitIndex = Number(),
-        AppliedIndex = Number(),
-        LastIndex = Number(),
-        SnapshotIndex = Number(),
-        AnnouncedCommit = Coin() ? Number() : null,
-        StateBytes = Coin() ? Number() : null,
-        MaxStateBytes = Coin() ? Number() : null,
-        Commands = Number(),
-        CommandMicroseconds = Number(),
-        AwaitsRepair = Coin(),
-        IsCutOff = Coin(),
-        Hindrances = (Hindrances)_random.Next(1 << 14),
-        Doubt = _random.Next(8) == 0 ? null : "other data",
-        Founding = _random.Next(8) == 0 ? null : new(OneOf<FoundingStage>(), Number(), "shop", Coin()),
-        Symptoms = Coin() ? [] : [new(OneOf<ProblemCode>(), NodeOrNull(), "Bad.") { Detail = "why", Advice = "Go." }],
-        ListedAddress = Coin() ? null : "host:1",
-        Referral = _random.Next(8) == 0 ? null : Configuration(),
-        Backups = _random.Next(8) == 0 ? null : new(Coin(), Coin(), Number(), Number()),
-        AreMembersCommitted = Coin() || Coin(),
-        History = Coin() ? $"{Number():x16}" : null,
-        OtherHistories = Coin() ? [Node(), Node()] : null,
-        Divergence = Coin() ? new Divergence(Number(), [Node(), Node()], Coin(), Coin()) : null,
-        Configuration = Configuration(),
-        Peers = [.. Enumerable.Range(0, _random.Next(5)).Select(_ => new PeerStatus(
-            Node(), Text(), Coin() ? "voter" : "learner", Coin() ? Number() : null, Coin() ? Number() : null))],
-    };
 }
