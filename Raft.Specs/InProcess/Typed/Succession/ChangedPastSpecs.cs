@@ -53,7 +53,8 @@ public sealed class ChangedPastSpecs
         {
             rollout.Deploy(() => Dearer(release), node);
 
-            Assert.Contains(ProblemCode.ReplayDiffers, ProblemsOf(node));
+            var problem = node.Group().Problems().First(one => one.Code == ProblemCode.ReplayDiffers);
+            Assert.Equal(release == "successor", problem.Remedy.Contains("activated", StringComparison.Ordinal));
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class PlacedReleaseSpecs
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => hosts.Start(0));
         Assert.Contains("would change the past", refusal.Message);
         // A hold lets the application start, so it must not begin before all replays are checked.
-        Assert.False(hosts.SetOf(0).WhenHolding.IsCompleted);
+        Assert.False(hosts.SetOf(0).IsWaiting(held));
 
         await hosts.Stop(0);
         price.Value = 10;
