@@ -116,7 +116,7 @@ export class SetOrders {
       return plan;
     const facts = `History: ${plan.history ?? "unknown"}\nTaken: ${plan.taken ?? "unknown"}\nDiscarded entries: ${plan.discardedEntries ?? "unknown"}`;
     if (dryRun) {
-      const text = `Nothing was changed. ${group} would be restored on ${plan.members.join(", ")}.\n${facts}`;
+      const text = `Nothing was changed. A restore of ${group} would involve ${plan.members.join(", ")}.\n${facts}`;
       return plan.warning ? { detail: `${plan.warning}\n${text}` } : { summary: text };
     }
     if (!confirm([plan.warning, `Restore ${group} from ${file.name}? It loses all writes after that backup.`, facts].filter(Boolean).join("\n\n")))

@@ -114,10 +114,7 @@ internal static class PlacementApi
     private static Task Report(HttpContext context, SetView set, NodeId host, bool isRemoval, List<ShardPlace> shards)
     {
         var (name, isDraining) = (set.Settings.Set, isRemoval && set[host].IsLive && !set.IsEmpty(host));
-        var summary = !isRemoval ? $"{host} gets its share of {name} while it runs"
-            : isDraining ? $"{host} is being drained"
-            : set[host].IsLive ? $"{host} has no replica of {name}, and gets none. You can stop it"
-            : $"{host} is given up, and its replicas of {name} are rebuilt on other hosts";
+        var summary = isRemoval ? DrainCheck.Outcome(set, host) : $"{host} gets its share of {name} while it runs";
         var items = shards.Select(shard => isDraining && set.Shards[shard.Index].Members.IsMember(host)
             ? new ShardChangeBody(shard.Group, ShardChangeBody.Failed, "It has not moved yet.")
             : new ShardChangeBody(shard.Group, ShardChangeBody.Done));

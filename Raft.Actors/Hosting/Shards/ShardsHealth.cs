@@ -20,8 +20,15 @@ internal static class ShardsHealth
         shards, shards.Select(shard => shard.Own.IsElsewhere ? HealthCheckResult.Healthy() : NodeChecks.Live(shard)));
 
     /// <summary>Whether this process can serve all keys, each with its own member if it has one.</summary>
-    public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards) =>
-        Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
+    public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards)
+    {
+        var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
+        return shards is [{ Placed: { Latest.NotRebuilt: [_, ..] awaited, Settings: var set } }, ..]
+            ? HealthCheckResult.Unhealthy(
+                "This host has started without data, and waits until all replicas of "
+                + $"{Driver.ShardPlace.Names(awaited.Select(set.PlaceOf))} work. {result.Description}")
+            : result;
+    }
 
     /// <summary>Whether this process can serve all keys, in whatever way.</summary>
     public static async Task<HealthCheckResult> Serving(IReadOnlyList<RaftGroup> shards) => Combine(

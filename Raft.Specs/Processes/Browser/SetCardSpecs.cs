@@ -33,7 +33,7 @@ public sealed class SetCardSpecs
         await card.GetByLabel("Number of a shard").FillAsync("2");
         await card.GetByLabel("Backup of the shard").SetInputFilesAsync(bank.File);
         await Click("Dry run");
-        await Expect(card).ToContainTextAsync("Nothing was changed. bank-2 would be restored on n0.");
+        await Expect(card).ToContainTextAsync("Nothing was changed. A restore of bank-2 would involve n0.");
         Assert.Equal((long[])[105, 105, 105], await bank.Balances());
         await Click("Restore this shard");
         await Expect(card).ToContainTextAsync("bank-2 is restored");

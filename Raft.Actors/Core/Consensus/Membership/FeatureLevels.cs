@@ -113,11 +113,14 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
             return null;
         // A leader that lacks the level cannot judge the classes of the members that have it.
         if (!own.Covers(needed) && behind.Contains(self))
-            behind.RemoveAll(member => Of(member).Covers(needed));
+            behind.RemoveAll(member => Of(member).Covers(needed) || IsHostWith(member, needed));
         return behind.Exists(HasAnswered) ? CommandAnswer.NeedsUpgrade.Of(behind) : new CommandAnswer.NeedsUpgrade(
             $"{string.Join(", ", behind)} has never responded, so its version is unknown: start it, or remove it",
             behind);
     }
+
+    private bool IsHostWith(NodeId node, FeatureLevel level) =>
+        Sight?.Invoke().Hosts.Any(host => host.Node == node && host.Levels.Covers(level)) == true;
 
     /// <summary>Whether every peer that has reported its level supports this one.</summary>
     public bool DoAllHeardKnow(FeatureLevel level) => _heard.Values.All(heard => heard.Covers(level));

@@ -54,7 +54,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     {
         ProblemCode.MemberSilent or ProblemCode.MemberTooOld => (
             "Start it with the release of the others, or check its log, its machine and the network. Placement "
-            + "replaces a host that stays silent. To give it up now:", $"raft remove {node} --group {PlacedSet}"),
+            + "replaces a host that stays silent. Only if it is gone for good, give it up now:",
+            $"raft remove {node} --group {PlacedSet}"),
         ProblemCode.NodeStopped => (
             "Remove the cause, and restart its host. If only this copy is damaged, set it aside, and it is rebuilt:",
             $"raft remove {node} --group {Group}"),

@@ -22,6 +22,7 @@ internal sealed class PlacementHost(
     private readonly HostWatch _watch = new(settings);
     private readonly Lasting<(int Shard, NodeId Member)> _silentMembers = new();
     private readonly Lasting<int> _leftOver = new(), _unserved = new();
+    private readonly StartGate _gate = new(settings.Shards);
     private PlacementStored? _saved = stored;
     private long _sequence;
     private bool _isRefused = stored?.Hosts.Any(host => host.Node == settings.Node && host.IsRefused) == true;
@@ -99,6 +100,7 @@ internal sealed class PlacementHost(
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
             IsHolding = Own(set, own, NodeStage.Waiting).Any(one => IsHeld(set, one, own)),
+            NotRebuilt = _record.IsPlaced ? _gate.Awaited(set, own) : [],
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],

@@ -1,5 +1,4 @@
 using Raft.Actors.Autopilot;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
@@ -44,13 +43,16 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (blocked is not null)
             return $"Waits, because {blocked}";
         if (set.Shards.Where(shard => shard.IsMoving).ToList() is [_, ..] moving)
-            return $"Moves {NamesOf(moving)}" + (plan.Steps.Any(step => step.IsQueued) ? ", and more afterwards" : "");
+            return $"Moves {set.NamesOf(moving)}"
+                + (plan.Steps.Any(step => step.IsQueued) ? ", and more afterwards" : "");
         if (plan.Steps is [var step, ..])
             return step.Reason;
         if (plan.Waits is [var wait, ..])
-            return $"Waits with {NamesOf(plan.Waits.Where(one => one.Reason == wait.Reason).Select(ShardOf))}, because "
-                + wait.Reason;
-        return Awaited() is { } awaited ? $"Waits for {awaited}" : $"Nothing to do: each shard has {Replicas()}";
+            return $"Waits with {set.NamesOf(plan.Waits.Where(one => one.Reason == wait.Reason).Select(ShardOf))}, "
+                + $"because {wait.Reason}";
+        return Awaited() is { } awaited
+            ? $"Waits for {awaited}"
+            : string.Join(". ", Shortcomings().Prepend($"Nothing to do: each shard has {Replicas()}"));
 
         ShardView ShardOf(PlacementWait wait) => set.Shards[wait.Shard];
         string Replicas() => set.Settings.Replicas == 1 ? "1 replica" : $"{set.Settings.Replicas} replicas";
@@ -62,19 +64,34 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         : plan.Waits.Count > 0 || Awaited() is not null ? AutopilotState.Waits
         : AutopilotState.Settled;
 
+    /// <summary>What no move can improve. These are no problems, because an operator may have chosen them.</summary>
+    private IEnumerable<string> Shortcomings()
+    {
+        if (set.ZoneWarning() is { } warning)
+            yield return warning;
+        var loads = new HostLoads(set);
+        var full = from host in set.Hosts
+                   let others = set.Shards.Where(shard => !shard.Members.IsMember(host.Node)).ToList()
+                   where host is { IsLive: true, IsRemoved: false } && others.Count > 0
+                       && !others.Exists(shard => loads.HasRoom(shard, host.Node))
+                   select host.Node;
+        if (full.ToList() is [_, ..] hosts)
+            yield return $"There is no room for another replica on {Names(hosts)}";
+    }
+
     private string? Awaited()
     {
         if (set.Shards.Where(shard => shard.Leader is null).ToList() is [_, ..] unled)
-            return $"a leader of {NamesOf(unled)}";
+            return $"a leader of {set.NamesOf(unled)}";
         if (set.Shards.Where(shard => !shard.Lead!.IsCommitted).ToList() is [_, ..] changing)
-            return $"a change of the members of {NamesOf(changing)}";
+            return $"a change of the members of {set.NamesOf(changing)}";
         if (SilentHolders().FirstOrDefault() is { } silent)
             return silent.IsZoneSilent
                 ? $"the zone {silent.Entry.Zone}, of which no host responds"
                 : $"{silent.Node}, whose replicas are rebuilt elsewhere if it stays silent "
                     + FormattableString.Invariant($"for {set.Settings.DeadServer.TotalSeconds:0} s");
         if (set.Shards.Where(shard => SetView.Unwell(shard).Any()).ToList() is [var first, ..] troubled)
-            return $"{SetView.Unwell(first).First()}, which does not work in {NamesOf(troubled)} yet";
+            return $"{SetView.Unwell(first).First()}, which does not work in {set.NamesOf(troubled)} yet";
         if (set.Hosts.FirstOrDefault(host => host is { IsRemoved: false, Report.IsSteady: false }) is { } starting)
             return $"{starting.Node}, which has just started";
         return set.Hosts.Where(host => set.Shards.Any(shard => SetView.IsLeftOver(shard, host.Node)))
@@ -98,6 +115,12 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 "The shard has no leader that serves" + (silent.Count > 0 ? $", and lacks {Names(silent)}." : "."))
             {
                 Advice = $"Start the hosts that are down. {Remedies.NoMajority}",
+            };
+        if (HistoryRules.Candidates(shard).ToList() is [_, ..] restored)
+            return new(
+                ProblemCode.NoLeader, null, $"The shard is restored or recovered on {Names(restored)}, but waits.")
+            {
+                Advice = "Do not restore it again. The problem placement-blocked says what it waits for.",
             };
         if (shard.Entry is null && blocked is not null)
             return null;                        // it may run on hosts that do not report yet
@@ -144,6 +167,15 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 {
                     Advice = $"The host's log says why. When you no longer need it as evidence, {setAside}",
                 };
+            else if (replica.Has(ReplicaTraits.Stopped) && shard.Lead?.Silent.Contains(host) == true
+                && set[host] is { IsRemoved: false, Entry.IsRefused: false })
+                yield return new(
+                    ProblemCode.PlacementBlocked, host,
+                    $"The replica on {host} has stopped, and is not rebuilt elsewhere while that host runs.")
+                {
+                    Advice = "The host's log says why, for example a full disk. Remove the cause and restart it, or "
+                        + $"drain it: raft remove {host} --group {set.Settings.Set}",
+                };
         }
     }
 
@@ -162,7 +194,4 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         set.Hosts.Where(host => !host.IsLive && !host.IsRemoved && set.HeldBy(host.Node).Any());
 
     private static string Names(IEnumerable<NodeId> hosts) => string.Join(", ", hosts);
-
-    private string NamesOf(IEnumerable<ShardView> shards) =>
-        ShardPlace.Names(shards.Select(shard => set.Settings.PlaceOf(shard.Index)));
 }

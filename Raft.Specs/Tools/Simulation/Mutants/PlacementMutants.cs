@@ -26,6 +26,7 @@ internal static class PlacementMutants
         new("a shard whose hosts are down is no problem", nameof(PlacementProblems), "isDown &&", "isDown && false &&"),
         new("a lost disk is not rebuilt", nameof(OwnReplica), "code == ProblemCode.DiskLost", "false"),
         new("replicas that share a zone stay there", nameof(PlacementPlan), "plan.ForEach(plan.Separate);", ""),
+        new("an emptied host is ready at once", nameof(StartGate), "|| IsWhole(set, shard)", "|| true"),
         new("new hosts stay empty", nameof(PlacementPlan), "plan.Even();", ""),
     ];
 
@@ -35,6 +36,7 @@ internal static class PlacementMutants
         new("a shard moves while its replay differs", nameof(PlacementPlan), "plan.ForEach(plan.Freeze);", ""),
         new("a shard with a failing member is spread", nameof(PlacementPlan),
             "shard => SetView.Unwell(shard).Any()", "shard => false"),
+        new("a move to a full disk goes on", nameof(PlacementPlan), "&& !HostLoads.HasFilledUp(shard, host)", ""),
         new("an older release gets a replica", nameof(HostLoads),
             "&& host.Entry.Levels.Covers(shard.Members.Levels)", ""),
     ];
@@ -42,6 +44,9 @@ internal static class PlacementMutants
     private static Mutant[] OfAHost =>
     [
         new("two restores of a shard both start", nameof(HistoryRules), "host => host != restored", "host => false"),
+        new("an empty host of another name is ready at once", nameof(StartGate), "wasEmpty || Lacks", "Lacks"),
+        new("a host is ready between its removal and its return", nameof(StartGate),
+            ">= set.Settings.Replicas", ">= 0"),
         new("held effects make a drill", nameof(PlacementHost), "_record.IsAlone &&", ""),
         new("a restore with --alone makes a drill", nameof(PlacementHost), "&& settings.HoldsEffects", ""),
         new("an old majority starts before it has heard the others", nameof(PlacementHost),

@@ -63,9 +63,9 @@ internal static class HistoryRules
         if (WhoMayHaveIt(set, shard) is { } unknown)
             return unknown;
         if (Candidates(shard).Where(host => host != restored).ToList() is [var rival, ..])
-            return $"{rival} has restored or recovered it too. Keep the one with the later data, as that command "
-                + $"has listed it, and set the other aside, for example: raft remove {rival} --group "
-                + set.NameOf(shard);
+            return $"{rival} has restored or recovered it too, and the two may have different writes. Compare what "
+                + "those commands have printed, and keep the copy with the higher term, or else the higher index. Set "
+                + $"the other one aside: raft remove HOST --group {set.NameOf(shard)}";
         if (OtherMajority(set, shard, restored) is [_, ..] majority)
             return $"{string.Join(", ", majority)} are a majority of its earlier history, which goes on";
         var needed = Quorum.Majority(set.Settings.Replicas);

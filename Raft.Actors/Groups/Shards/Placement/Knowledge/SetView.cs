@@ -119,6 +119,21 @@ internal sealed class SetView
 
     public string NameOf(ShardView shard) => Settings.PlaceOf(shard.Index).Group;
 
+    public string NamesOf(IEnumerable<ShardView> shards) =>
+        Driver.ShardPlace.Names(shards.Select(shard => Settings.PlaceOf(shard.Index)));
+
+    /// <summary>Names the shards that depend on one of several zones, in sentences without the last stop.</summary>
+    public string? ZoneWarning()
+    {
+        var hasZones = Hosts.Select(host => host.Entry.Zone).Where(zone => zone.Length > 0).Distinct().Skip(1).Any();
+        return hasZones && Settings.Replicas > 1 && Shards.Where(DependsOnOneZone).ToList() is [_, ..] exposed
+            ? $"One zone has a majority of {NamesOf(exposed)}, which would stop with it. Add a host in another zone"
+            : null;
+
+        bool DependsOnOneZone(ShardView shard) => shard.NextVoters.CountBy(voter => this[voter].Entry.Zone)
+            .Any(zone => zone.Key.Length > 0 && 2 * zone.Value > shard.NextVoters.Count);
+    }
+
     /// <summary>The shards of which a host is a member.</summary>
     public IEnumerable<ShardView> HeldBy(NodeId host) => Shards.Where(shard => shard.Members.IsMember(host));
 

@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
 
-/// <summary>Decides whether <c>raft remove</c> may begin to drain a running host.</summary>
+/// <summary>Decides whether <c>raft remove</c> may drain a running host, and says what it has achieved.</summary>
 internal static class DrainCheck
 {
     /// <summary>Why the other hosts cannot take its replicas and what to do, as sentences; or null.</summary>
@@ -28,5 +28,19 @@ internal static class DrainCheck
         }
 
         return null;
+    }
+
+    /// <summary>What has become of a removed host, as sentences without the last full stop.</summary>
+    public static string Outcome(SetView set, NodeId host)
+    {
+        var name = set.Settings.Set;
+        if (set[host].IsLive)
+            return !set.IsEmpty(host) ? $"{host} is being drained"
+                : $"{host} has no replica of {name}, and gets none. You can stop it, unless other groups need it"
+                    + (set.ZoneWarning() is { } warning ? $". {warning}" : "");
+        return set.HeldBy(host).Where(shard => !shard.IsServed).ToList() is [_, ..] down
+            ? $"{host} is given up, but nothing can rebuild {set.NamesOf(down)} without a leader. Keep its disk, which "
+                + "may have the latest writes, and see raft status"
+            : $"{host} is given up, and its replicas of {name} are rebuilt on other hosts";
     }
 }

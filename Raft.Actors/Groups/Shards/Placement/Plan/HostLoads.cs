@@ -74,6 +74,13 @@ internal sealed class HostLoads
     public static bool HasCopy(ShardView shard, NodeId host) =>
         shard.RunsOn(host) && shard.Replicas[host].Has(ReplicaTraits.HasData);
 
+    /// <summary>
+    /// Whether a copy cannot end, because something else has filled the disk. The snapshot that is arriving takes less
+    /// than half of the room that was required.
+    /// </summary>
+    public static bool HasFilledUp(ShardView shard, HostView host) =>
+        !HasCopy(shard, host.Node) && host.Report?.DiskRoom < shard.Lead!.DiskBytes / 4;
+
     /// <summary>Whether a host's release can apply the shard's log, and nothing is in the way on its disk.</summary>
     public static bool IsFit(ShardView shard, HostView host) =>
         !host.Entry.IsRefused && host.Entry.Levels.Covers(shard.Members.Levels)

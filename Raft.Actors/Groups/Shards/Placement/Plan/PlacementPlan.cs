@@ -209,7 +209,8 @@ internal sealed class PlacementPlan
     /// <summary>Whether a learner can still become a voter. A host that only restarts can.</summary>
     private bool IsUsable(ShardView shard, NodeId learner) =>
         _set[learner] is { IsRemoved: false } host && !shard.Lead!.Silent.Contains(learner)
-        && !shard.Lead.Emptied.Contains(learner) && HostLoads.MayBeFit(shard, host);
+        && !shard.Lead.Emptied.Contains(learner) && HostLoads.MayBeFit(shard, host)
+        && !HostLoads.HasFilledUp(shard, host);
 
     /// <summary>Gives a shard another voter in place of one, or in addition. A surplus voter just leaves.</summary>
     private bool Replace(ShardView shard, NodeId? leaving, string why, ProblemCode otherwise)

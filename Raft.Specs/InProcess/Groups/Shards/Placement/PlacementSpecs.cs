@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
@@ -58,6 +59,25 @@ public sealed class PlacementSpecs
         await Wait.Until("each has three", () => bank.Running.All(host => bank.ReplicasOn(host) == 3));
         await bank.Settled();
         Assert.All(await bank.Balances(host: 1), balance => Assert.Equal(5, balance));
+    }
+
+    [Fact]
+    public async Task A_rollout_that_replaces_every_disk_and_waits_for_ready_loses_nothing()
+    {
+        await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
+        await bank.Deposit(5);
+
+        foreach (var host in (int[])[2, 1, 0])
+        {
+            await bank.Lose(host);
+            bank.Seed = bank.Running.First();
+            await bank.Start(host);
+            await Wait.Until("the host is ready", async () =>
+                (await ShardsHealth.Ready(bank.ShardsOf(host).Groups)).Status != HealthStatus.Unhealthy);
+            Assert.Equal(2, bank.ReplicasOn(host));
+        }
+
+        Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
     }
 
     [Fact]

@@ -111,8 +111,23 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
             host.Wipe();
             world.Run(world.UpTo(3000));
             host.Boot();
+            if (world.Happens(0.5))
+                AwaitReady(host);
         });
         world.Run(world.UpTo(4000));
+    }
+
+    /// <summary>A rollout replaces the next machine as soon as this one is ready.</summary>
+    private void AwaitReady(PlacedProcess host)
+    {
+        world.Await(
+            $"{host.Id} to be ready",
+            () => host.Latest is { View.IsFounded: true, NotRebuilt: [] } ? null : "it waits");
+        foreach (var shard in checks.Shards)
+        {
+            if (world.Running.Count(one => one.Replicas[shard].HasData) < PlacedWorld.Replicas)
+                throw new CheckFailed($"{host.Id} is ready before shard {shard + 1} is rebuilt");
+        }
     }
 
     private void LoseZone() => Calmly(() =>

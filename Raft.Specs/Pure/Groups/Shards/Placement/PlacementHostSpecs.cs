@@ -47,6 +47,51 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void An_old_leader_does_not_name_an_upgraded_host_that_is_no_member()
+    {
+        var (level, ledger) = (new FeatureLevel(Machine: 2, Library: 0), new Ledger());
+        ledger.Apply(new NodeBootstrapped("c", Id('a'), 1, MembersOf("a")));
+        var sight = ShardSight.Unknown with { Hosts = [new(Id('d'), "d:1") { Levels = level, Classes = [1, 2] }] };
+        var levels = new FeatureLevels(Id('a'), ledger, new(Machine: 1, Library: 0)) { Sight = () => sight };
+
+        var (_, behind) = Assert.IsType<CommandAnswer.NeedsUpgrade>(levels.Refuse(level, isNewLeader: false));
+
+        Assert.Equal([Id('a')], behind);
+    }
+
+    [Theory]
+    [InlineData("abd")]
+    [InlineData("abe")]
+    public void An_empty_host_is_ready_when_the_lost_replica_is_rebuilt_and_then_stays_ready(string voters)
+    {
+        var (set, host) = Start(new SetSketch("abcde", voters, "abc"), 'd');
+        var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
+        Assert.All(Rounds(30, set, host, empty), round => Assert.Equal([0], round.NotRebuilt));
+
+        Assert.Equal([0], After("ab"));
+        Assert.Empty(After("abc"));
+        Assert.Empty(After("abe"));
+
+        IReadOnlyList<int> After(string next)
+        {
+            var later = new SetSketch("abcde", next, "abc");
+            later.Entries[0] = later.Entries[0] with { Index = _seconds };
+            return Rounds(1, later, host, empty)[0].NotRebuilt;
+        }
+    }
+
+    [Fact]
+    public void A_host_that_restarts_during_its_rebuild_waits_only_for_the_shards_that_it_lacks()
+    {
+        var set = new SetSketch("abcd", "bad", "bac", "bcd").Host('d', host => host with { Report = null })
+            .Report('a', report => report with { Replicas = [Replica(0)] });
+        var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
+        OwnReplica[] own = [new(NodeStage.Running, MembersOf("bad"), 9, History), empty, empty];
+
+        Assert.Equal([1], new StartGate(3).Awaited(set.View, new(own, [], default, null, 0, 0)));
+    }
+
+    [Fact]
     public void A_replica_that_has_moved_is_released_after_a_while_and_only_when_that_is_stored()
     {
         var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');

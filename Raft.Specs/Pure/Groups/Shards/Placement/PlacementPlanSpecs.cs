@@ -55,6 +55,19 @@ public sealed class PlacementPlanSpecs
         Assert.Contains(reason, Assert.Single(PlacementPlan.Of(set.View).Waits).Reason);
     }
 
+    [Theory]
+    [InlineData(ShardBytes / 2, false)]
+    [InlineData(0, true)]
+    public void A_move_is_aborted_if_more_than_its_own_snapshot_fills_the_disk(long room, bool isAborted)
+    {
+        var set = new SetSketch("abcd", "abc").Report('d', report => report with { DiskRoom = room });
+        var moving = ClusterConfiguration.Create(
+            MembersOf("abcd").Members.Values, MembersOf("abc").Voters, [], MembersOf("abd").Voters, []);
+        set.Entries[0] = set.Entries[0] with { Members = moving };
+
+        Assert.Equal(isAborted ? ["Aborts the move of bank-1, because d cannot take it"] : [], set.Steps);
+    }
+
     [Fact]
     public void A_shard_with_a_member_that_does_not_work_is_not_spread()
     {

@@ -1,0 +1,46 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>
+/// Keeps a starting host unready until the replicas that were lost with a disk are rebuilt. It can serve every key
+/// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. An empty host waits for
+/// all shards, because it may replace one of another name. Any other waits only for those that it should have.
+/// </summary>
+/// <param name="shards">The number of shards.</param>
+internal sealed class StartGate(int shards)
+{
+    private readonly HashSet<int> _awaited = [], _passed = [];
+    private bool? _wasEmpty;
+
+    /// <summary>The shards that the host still waits for. One that has passed never counts again.</summary>
+    /// <param name="set">The set, once it is placed. Before that nothing would be rebuilt.</param>
+    /// <param name="own">The host's nodes.</param>
+    public List<int> Awaited(SetView set, HostFacts own)
+    {
+        if (_passed.Count == shards)
+            return [];
+        _wasEmpty ??= own.Replicas.Any(one => one.LastIndex > 0) ? false
+            : own.Replicas.Any(one => one.Stage == NodeStage.Reading) ? null
+            : true;
+        if (_wasEmpty is not { } wasEmpty)
+            return [.. Enumerable.Range(0, shards)];
+        foreach (var shard in set.Shards.Where(one => own.Replicas[one.Index].Stage != NodeStage.Reading))
+        {
+            if (wasEmpty || Lacks(set.Settings.Node, shard, own.Replicas[shard.Index]))
+                _awaited.Add(shard.Index);
+            if (!_awaited.Contains(shard.Index) || IsWhole(set, shard))
+                _passed.Add(shard.Index);
+        }
+
+        return [.. _awaited.Except(_passed).Order()];
+    }
+
+    private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) =>
+        shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self));
+
+    private static bool IsWhole(SetView set, ShardView shard) =>
+        shard is { Lead.IsCommitted: true, Members: { IsJoint: false, Voters: var voters } }
+        && voters.Count >= set.Settings.Replicas && !SetView.Unwell(shard).Any()
+        && voters.All(voter => shard.Replicas[voter].Has(ReplicaTraits.HasData));
+}

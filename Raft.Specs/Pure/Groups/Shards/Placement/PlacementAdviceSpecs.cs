@@ -1,0 +1,72 @@
+using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
+using static Raft.Specs.Pure.Operations.SetSketch;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>What placement tells an operator, who will follow it literally.</summary>
+public sealed class PlacementAdviceSpecs
+{
+    [Fact]
+    public void A_shard_that_two_survivors_have_recovered_is_not_missing_and_no_command_picks_one()
+    {
+        var set = new SetSketch("abcde", "abcde");
+        foreach (var lost in "cde")
+            set.Remove(lost).Host(lost, host => host with { Report = null });
+        foreach (var survivor in "ab")
+            set.Replicas(survivor, _ => new(0, ReplicaTraits.HasData | ReplicaTraits.Unjoined, History, survivor, 99));
+
+        var symptoms = ProblemsOf(set).Of(set.View.Shards[0], isElsewhere: true, isDown: true);
+
+        Assert.Equal([ProblemCode.NoLeader, ProblemCode.PlacementBlocked], symptoms.Select(one => one.Code));
+        Assert.EndsWith("remove HOST --group bank-1", HistoryRules.WhyNotYet(set.View, set.View.Shards[0], Id('a')));
+    }
+
+    [Fact]
+    public void A_replica_that_stays_stopped_on_a_running_host_is_a_problem()
+    {
+        var set = new SetSketch("abcd", "abc")
+            .Replicas('c', replica => replica with { Traits = ReplicaTraits.HasData | ReplicaTraits.Stopped });
+        Assert.Empty(Symptoms());
+
+        set.Replicas('a', replica => replica with { Lead = replica.Lead! with { Silent = [Id('c')] } });
+
+        Assert.EndsWith("drain it: raft remove c --group bank", Assert.Single(Symptoms()).Advice);
+
+        Symptom[] Symptoms() => ProblemsOf(set).Of(set.View.Shards[0], isElsewhere: false, isDown: false);
+    }
+
+    [Theory]
+    [InlineData("ab c d", true)]
+    [InlineData("a b cd", false)]
+    [InlineData("abcd", false)]
+    public void The_status_and_a_drain_say_that_one_zone_has_a_majority(string hosts, bool isExposed)
+    {
+        var set = new SetSketch(hosts, "abc").Remove('d');
+
+        Assert.All([ProblemsOf(set).Summary(), DrainCheck.Outcome(set.View, Id('d'))], text =>
+            Assert.Equal(isExposed, text.Contains("One zone has a majority of bank-1", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_status_says_why_a_host_without_room_stays_empty()
+    {
+        var set = new SetSketch("abcd", "abc").Report('d', report => report with { DiskRoom = 0 });
+
+        Assert.EndsWith("no room for another replica on d", ProblemsOf(set).Summary());
+    }
+
+    [Fact]
+    public void Giving_up_a_host_promises_no_rebuild_of_a_shard_without_a_leader()
+    {
+        var set = new SetSketch("abcd", "abc").Remove('c').Host('c', host => host with { Report = null });
+        Assert.Contains("are rebuilt", DrainCheck.Outcome(set.View, Id('c')));
+
+        set.Host('b', host => host with { Report = null })
+            .Replicas('a', replica => replica with { Traits = ReplicaTraits.HasData, Lead = null });
+
+        Assert.Contains("bank-1 without a leader. Keep its disk", DrainCheck.Outcome(set.View, Id('c')));
+    }
+
+    private static PlacementProblems ProblemsOf(SetSketch set) => new(set.View, PlacementPlan.Of(set.View), null);
+}
