@@ -278,6 +278,7 @@ internal sealed class JsonFormat
             parts.AddRange(contract.PolymorphismOptions?.DerivedTypes.Select(one => (one.DerivedType, place)) ?? []);
             foreach (var member in contract.Properties.Where(member => member.Get is not null))
             {
+                RaftCollectionConverter.RefuseOn(member, type);
                 version = Math.Max(version, JsonContracts.VersionOf(member));
                 if (member.CustomConverter is null)
                     parts.Add((member.PropertyType, $"{type.Name}.{member.Name}"));

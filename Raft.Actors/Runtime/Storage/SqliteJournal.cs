@@ -90,6 +90,7 @@ public sealed class SqliteJournal : ActorBase
     /// <inheritdoc/>
     protected override void PostStop()
     {
+        Handover.Withdraw();
         Close();
         _lock?.Dispose();
     }

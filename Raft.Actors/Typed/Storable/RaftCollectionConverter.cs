@@ -45,6 +45,16 @@ public sealed class RaftCollectionConverter : JsonConverterFactory
         return others;
     }
 
+    /// <summary>Refuses it on a stored member, where it would hide the items from all checks.</summary>
+    internal static void RefuseOn(JsonPropertyInfo member, Type owner)
+    {
+        if (member.AttributeProvider?.GetCustomAttributes(typeof(JsonConverterAttribute), inherit: false)
+            is [JsonConverterAttribute mark] && mark.ConverterType == typeof(RaftCollectionConverter))
+            throw new InvalidOperationException(
+                $"{owner.Name}.{member.Name} is stored, so it cannot name RaftCollectionConverter in an attribute. Add "
+                + "that converter to the JSON options of your HTTP API");
+    }
+
     private static bool HasTuple(Type type) =>
         type.IsAssignableTo(typeof(ITuple)) || Array.Exists(type.GenericTypeArguments, HasTuple);
 

@@ -83,6 +83,7 @@ public sealed partial class PlainJsonSpecs
         Assert.Equal("""{"Ordinal":[["A",[1]],["b",[]]]}"""u8, stored.WrittenSpan);
         Assert.False(format.HasConverter(typeof(Order)));
         Assert.Throws<InvalidOperationException>(() => format.Check(typeof(RaftList<int[]>)));
+        Assert.Contains("HTTP", Assert.Throws<InvalidOperationException>(() => format.Check(typeof(Marked))).Message);
     }
 
     private static void RoundTrip<T>(T value, string json)
@@ -94,6 +95,8 @@ public sealed partial class PlainJsonSpecs
     private sealed record Line(string Sku);
 
     private sealed record Order(RaftList<Line> Lines, RaftSet<string> Tags, RaftMap<string, RaftList<int>> Sizes);
+
+    private sealed record Marked([property: JsonConverter(typeof(RaftCollectionConverter))] RaftList<int> Items);
 
     private sealed record Folder(RaftList<Folder> Folders);
 
