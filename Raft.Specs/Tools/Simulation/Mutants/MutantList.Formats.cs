@@ -24,7 +24,7 @@ internal static partial class MutantList
         new("reads a number of more than 64 bits", nameof(WireReader),
             "if (shift == 63 && part > 1)", "if (shift == 63 && part > 0x7F)"),
         new("does not write a zero that means something else than nothing", nameof(WireWriter),
-            "if (value is null)", "if (value is null or 0)"),
+            "is { } number)", "is { } number and not 0)"),
         new("writes a message of 128 bytes or more over its own length", nameof(WireWriter),
             "if (more > 0)", "if (more > 1)"),
         new("reads a record whose checksum is wrong", nameof(RaftCodec),
