@@ -71,6 +71,9 @@ internal sealed record PlacementStored(long Disk, IReadOnlyList<HostEntry> Hosts
     /// first record of the running host replaces it.
     /// </summary>
     public bool IsAlone { get; init; }
+
+    /// <summary>Whether the host has started empty, and has not been ready since.</summary>
+    public bool AwaitsRebuild { get; init; }
 }
 
 /// <summary>Sets <see cref="NodeBootstrapped.IsPlaced"/> for a disk from before its set was placed.</summary>

@@ -48,9 +48,18 @@ internal static class RecoveryEvents
     }
 
     /// <summary>Whether a log ends with the entry of a recovery, so that its node has not led since.</summary>
-    public static bool EndsWithRecovery(Ledger ledger) => ledger.Log.LastIndex > ledger.Log.BaseIndex
-        && ClusterConfiguration.RestartsIn(ledger.Configuration.Epoch)
-            > ClusterConfiguration.RestartsIn(ledger.ConfigurationAt(ledger.Log.LastIndex - 1).Epoch);
+    public static bool EndsWithRecovery(Ledger ledger) => EndOfWrites(ledger).Index < ledger.Log.LastIndex;
+
+    /// <summary>The last entry before such recoveries. Survivors are compared by it.</summary>
+    public static (long Term, long Index) EndOfWrites(Ledger ledger)
+    {
+        var index = ledger.Log.LastIndex;
+        while (index > ledger.Log.BaseIndex && RestartsAt(index) > RestartsAt(index - 1))
+            index--;
+        return (ledger.Log.TermAt(index) ?? 0, index);
+
+        long RestartsAt(long at) => ClusterConfiguration.RestartsIn(ledger.ConfigurationAt(at).Epoch);
+    }
 
     /// <summary>
     /// The warning for a survivor that has data and is no member, or null. Its group may serve on other hosts, and a

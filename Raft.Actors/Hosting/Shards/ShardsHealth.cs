@@ -23,10 +23,11 @@ internal static class ShardsHealth
     public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards)
     {
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
-        return shards is [{ Placed: { Latest.NotRebuilt: [_, ..] awaited, Settings: var set } }, ..]
+        return shards is [{ Placed: { Latest: { NotRebuilt: [_, ..] awaited } round, Settings: var set } }, ..]
             ? HealthCheckResult.Unhealthy(
                 "This host has started without data, and waits until all replicas of "
-                + $"{Driver.ShardPlace.Names(awaited.Select(set.PlaceOf))} work. {result.Description}")
+                + $"{Driver.ShardPlace.Names(awaited.Select(set.PlaceOf))} work. Placement: {round.Summary}. "
+                + result.Description)
             : result;
     }
 

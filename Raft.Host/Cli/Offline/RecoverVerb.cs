@@ -182,7 +182,7 @@ internal sealed class RecoverVerb : Verb
     private static void Warn(ParseResult line, StoppedNode plan, Ledger ledger, NewMembers members)
     {
         var error = line.InvocationConfiguration.Error;
-        var node = plan.Name;
+        var (node, voters) = (plan.Name, ledger.Configuration.Voters);
         var lost = ledger.Configuration.Members.Keys.Where(known => known != plan.Raft.Node).ToList();
         var ofOthers = lost.Count == 0 ? "" : Environment.NewLine
             + $"Never start one of these nodes again with its old data, or there are two clusters: {Names(lost)}.";
@@ -192,7 +192,7 @@ internal sealed class RecoverVerb : Verb
             {node} has the log up to {ledger.Log.LastIndex} of term {ledger.Log.LastTerm}, in {plan.Folder}.
             Entries that only the other nodes have are lost, also committed ones.
             Entries that {node} has become committed, also those that were not committed before.
-            Never do this while a majority of these nodes can start again: {Names(ledger.Configuration.Voters)}.{ofOthers}
+            Never do this while a majority of these nodes can start again: {Names(voters)}.{ofOthers}
             The new cluster: {OfflineOptions.Describe(members)}.
             """));
     }

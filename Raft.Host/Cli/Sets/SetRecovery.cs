@@ -66,6 +66,10 @@ internal sealed class SetRecovery(
             throw new UsageException(
                 $"{Plan.Folder} has shards of {Plan.Group}, but not their number under the name {Plan.Name}. Check the "
                 + $"node's name, or recover each shard, as in --group {Plan.Group}-1");
+        if (Plan.Raft.Replicas == 0 && await offline.Node.IsPlaced(Plan.Group))
+            throw new UsageException(
+                $"{Plan.Group} is placed, but these settings lack autopilot:replicas. If the set has a section of its "
+                + "own, name that with --section");
         var chosen = Parse(only ?? $"1-{count}", count)
             ?? throw new UsageException($"--shards {only}: must be numbers from 1 to {count}, such as 1-4,7");
         List<Survivor> all = [];
@@ -106,13 +110,14 @@ internal sealed class SetRecovery(
             : null;
         var hasLeft = removal is not null && !(isChosen && isNamed);
         var state = hasLeft ? Removed : StateOf(place, node, report, isChosen);
-        await Error.WriteLineAsync($"{place.Group}\tterm {log.LastTerm}\tindex {log.LastIndex}\t{state}");
+        var (term, index) = RecoveryEvents.EndOfWrites(ledger);
+        await Error.WriteLineAsync($"{place.Group}\tterm {term}\tindex {index}\t{state}");
         if (removal is not null && isChosen)
             Verb.WriteError(line, Terminal.Alarm(Error, $"{place.Group}: {removal}. " + (hasLeft
                 ? $"It is left alone. Only if they are all lost, recover it with --shards {place.Index + 1}"
                 : "Go on only if they are all lost")));
         var members = ledger.Configuration.Members.Keys.Select(one => one.Value);
-        return new Survivor(place, log.LastTerm, log.LastIndex, [.. members])
+        return new Survivor(place, term, index, [.. members])
         {
             State = state,
             Next = isChosen && state == Recoverable ? prepare(ledger) : null,

@@ -119,11 +119,12 @@ internal static class PlacementCodec
         WriteAll(to, 2, stored.Hosts, Write);
         WriteAll(to, 3, stored.Entries, Write);
         to.Number(4, stored.IsAlone ? 1 : 0);
+        to.Number(5, stored.AwaitsRebuild ? 1 : 0);
     }
 
     private static PlacementStored ReadStored(WireReader from)
     {
-        var (disk, isAlone) = (0L, false);
+        var (disk, isAlone, awaitsRebuild) = (0L, false, false);
         List<HostEntry> hosts = [];
         List<ShardEntry> shards = [];
         while (from.Next())
@@ -134,11 +135,12 @@ internal static class PlacementCodec
                 case 2: hosts.Add(ReadHost(from.Message())); break;
                 case 3: shards.Add(ReadShard(from.Message())); break;
                 case 4: isAlone = from.Flag(); break;
+                case 5: awaitsRebuild = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new(disk, hosts, shards) { IsAlone = isAlone };
+        return new(disk, hosts, shards) { IsAlone = isAlone, AwaitsRebuild = awaitsRebuild };
     }
 
     private static ReplicaPlaced ReadPlaced(WireReader from)

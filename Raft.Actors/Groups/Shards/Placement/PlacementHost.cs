@@ -22,7 +22,7 @@ internal sealed class PlacementHost(
     private readonly HostWatch _watch = new(settings);
     private readonly Lasting<(int Shard, NodeId Member)> _silentMembers = new();
     private readonly Lasting<int> _leftOver = new(), _unserved = new();
-    private readonly StartGate _gate = new(settings.Shards);
+    private readonly StartGate _gate = new(settings.Shards, stored is { AwaitsRebuild: true });
     private PlacementStored? _saved = stored;
     private long _sequence;
     private bool _isRefused = stored?.Hosts.Any(host => host.Node == settings.Node && host.IsRefused) == true;
@@ -90,6 +90,8 @@ internal sealed class PlacementHost(
         var sights = SightsOf(set, own);
         var down = _unserved.Keep(set.Shards.Where(one => sights[one.Index] is { IsSetFounded: true, IsServed: false })
             .Select(one => one.Index), now, settings.ReportLife);
+        var notRebuilt = set.IsFounded ? _gate.Awaited(set, own) : [];
+        _record.AwaitsRebuild = _gate.AwaitsRebuild;
         return new(set, plan, Complete(report, set))
         {
             Receivers = ReceiversOf(set, own),
@@ -100,7 +102,7 @@ internal sealed class PlacementHost(
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
             IsHolding = Own(set, own, NodeStage.Waiting).Any(one => IsHeld(set, one, own)),
-            NotRebuilt = _record.IsPlaced ? _gate.Awaited(set, own) : [],
+            NotRebuilt = notRebuilt,
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
@@ -213,7 +215,7 @@ internal sealed class PlacementHost(
         var unheard = set.Hosts.Where(host => host is { Entry.Version: 0, IsRemoved: false })
             .Select(host => host.Node.Value).Concat(set.Unnamed);
         return !_record.IsPlaced && unheard.FirstOrDefault() is { } old
-            ? $"{old} does not report. Restart it with raft.autopilot.replicas, or remove it if it is gone"
+            ? $"{old} does not report. Restart it with raft.autopilot.replicas and its data, or remove it if it is gone"
             : null;
     }
 

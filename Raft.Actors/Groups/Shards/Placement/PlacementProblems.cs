@@ -38,10 +38,12 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     /// <summary>What placement does or waits for, as a sentence without a full stop.</summary>
     public string Summary()
     {
-        if (!set.IsFounded)
-            return "Waits for the order to found the set";
         if (blocked is not null)
             return $"Waits, because {blocked}";
+        if (!set.IsFounded)
+            return "Waits for the order to found the set";
+        if (set.IsDrill)
+            return "Moves nothing, because this is a drill";
         if (set.Shards.Where(shard => shard.IsMoving).ToList() is [_, ..] moving)
             return $"Moves {set.NamesOf(moving)}"
                 + (plan.Steps.Any(step => step.IsQueued) ? ", and more afterwards" : "");

@@ -77,7 +77,11 @@ internal sealed class Samples(int seed) : SampleParts(seed)
         [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),
         [typeof(ReplicaPlaced)] = _ => new ReplicaPlaced(),
         [typeof(PlacementStored)] = s =>
-            new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()]) { IsAlone = s.Coin() },
+            new PlacementStored(s.Number(), [s.Host(), s.Host()], [s.Shard()])
+            {
+                IsAlone = s.Coin(),
+                AwaitsRebuild = s.Coin(),
+            },
         [typeof(HostReport)] = s => new HostReport(s.Text(), s.Random.Next(), s.Node(), s.Number(), s.Number())
         {
             IsSetPlaced = s.Coin(),

@@ -23,7 +23,7 @@ internal sealed class SetRecord
     {
         (_settings, _shards) = (settings, new ShardEntry?[settings.Shards]);
         (_disk, IsPlaced) = (stored?.Disk ?? random, stored is { IsAlone: false });
-        _wasAlone = stored is { IsAlone: true };
+        (_wasAlone, AwaitsRebuild) = (stored is { IsAlone: true }, stored is { AwaitsRebuild: true });
         foreach (var host in stored?.Hosts ?? [])
             _hosts[host.Node] = host;
         foreach (var entry in stored?.Entries ?? [])
@@ -39,10 +39,18 @@ internal sealed class SetRecord
     /// <summary>Whether an operator has told the host to run alone, and it has heard of no other one since.</summary>
     public bool IsAlone => _wasAlone && _hosts.Count <= 1;
 
+    /// <inheritdoc cref="PlacementStored.AwaitsRebuild"/>
+    public bool AwaitsRebuild
+    {
+        get;
+        set => (_current, field) = (value == field ? _current : null, value);
+    }
+
     public IEnumerable<HostEntry> Hosts => _hosts.Values;
 
     /// <summary>The record to store. It is the same object until something has changed.</summary>
-    public PlacementStored Current => _current ??= new(_disk, [.. _hosts.Values], [.. _shards.OfType<ShardEntry>()]);
+    public PlacementStored Current => _current ??=
+        new(_disk, [.. _hosts.Values], [.. _shards.OfType<ShardEntry>()]) { AwaitsRebuild = AwaitsRebuild };
 
     public ShardEntry? this[int shard] => _shards[shard];
 

@@ -8,13 +8,17 @@ namespace Raft.Actors.Placement;
 /// all shards, because it may replace one of another name. Any other waits only for those that it should have.
 /// </summary>
 /// <param name="shards">The number of shards.</param>
-internal sealed class StartGate(int shards)
+/// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
+internal sealed class StartGate(int shards, bool awaitsRebuild = false)
 {
     private readonly HashSet<int> _awaited = [], _passed = [];
-    private bool? _wasEmpty;
+    private bool? _wasEmpty = awaitsRebuild ? true : null;
+
+    /// <inheritdoc cref="PlacementStored.AwaitsRebuild"/>
+    public bool AwaitsRebuild => _wasEmpty == true && _passed.Count < shards;
 
     /// <summary>The shards that the host still waits for. One that has passed never counts again.</summary>
-    /// <param name="set">The set, once it is placed. Before that nothing would be rebuilt.</param>
+    /// <param name="set">The set, once it is founded.</param>
     /// <param name="own">The host's nodes.</param>
     public List<int> Awaited(SetView set, HostFacts own)
     {
@@ -25,7 +29,7 @@ internal sealed class StartGate(int shards)
             : true;
         if (_wasEmpty is not { } wasEmpty)
             return [.. Enumerable.Range(0, shards)];
-        foreach (var shard in set.Shards.Where(one => own.Replicas[one.Index].Stage != NodeStage.Reading))
+        foreach (var shard in set.Shards.Where(one => wasEmpty || own.Replicas[one.Index].Stage != NodeStage.Reading))
         {
             if (wasEmpty || Lacks(set.Settings.Node, shard, own.Replicas[shard.Index]))
                 _awaited.Add(shard.Index);

@@ -39,14 +39,19 @@ public sealed class PlacedDrillSpecs
         var (own, other) = bank.HostsOf(0) is [0] ? ("1", "2") : ("2", "1");
         await bank.Stop(0, 1);
 
-        await bank.Offline(0, 0, "recover", "--shards", own, "--yes");
+        var unplaced = await bank.Offline(0, 2, "recover", "--yes", "--set", "raft:autopilot:replicas=0");
+        Assert.Contains("--section", unplaced.Error);
+        var first = await bank.Offline(0, 0, "recover", "--shards", own, "--yes");
         await bank.Offline(0, 0, "restore", bank.Backup, "--shards", other, "--alone");
         await bank.Start(0);
         Assert.False(await IsDrill(bank));
         await bank.Reports("n1 does not respond, and may have its data");
 
         await bank.Stop(0);
-        await bank.Offline(0, 0, "recover", "--shards", own, "--yes", "--alone");
+        var second = await bank.Offline(0, 0, "recover", "--shards", own, "--yes", "--alone");
+        // Survivors are compared by these numbers, so a recovery must not raise them.
+        var listed = first.Error.Split('\n').Single(line => line.StartsWith($"bank-{own}\t", StringComparison.Ordinal));
+        Assert.Contains(listed[..listed.LastIndexOf('\t')], second.Error);
         await bank.Start(0);
         Assert.True(await IsDrill(bank));
         Assert.Empty(bank.SetOf(0).Latest!.Receivers);

@@ -81,7 +81,34 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
-    public void A_host_that_restarts_during_its_rebuild_waits_only_for_the_shards_that_it_lacks()
+    public void An_empty_host_also_waits_during_the_move_to_placement()
+    {
+        var (set, host) = Start(new SetSketch("abcd", "abd"), 'd');
+        foreach (var other in "abc")
+            set.Report(other, report => report with { IsSetPlaced = false });
+
+        var round = Rounds(20, set, host, new(NodeStage.Running, ClusterConfiguration.Empty), cluster: "e:1")[^1];
+
+        Assert.Equal([0], round.NotRebuilt);
+    }
+
+    [Fact]
+    public void A_host_that_has_started_empty_still_waits_after_a_crash_with_its_first_replicas()
+    {
+        var (set, host) = Start(new SetSketch("abcde", "abe"), 'd');
+        var stored = Rounds(1, set, host, new(NodeStage.Running, ClusterConfiguration.Empty))[0].Unsaved;
+        var withData = new OwnReplica(NodeStage.Running, MembersOf("abe"), 9, History);
+
+        host = new(set.SettingsOf('d'), stored, 1, TimeSpan.Zero);
+
+        Assert.Equal([0], Rounds(1, set, host, withData)[0].NotRebuilt);
+        var rebuilt = new SetSketch("abcde", "abc");
+        rebuilt.Entries[0] = rebuilt.Entries[0] with { Index = 5 };
+        Assert.False(Rounds(1, rebuilt, host, withData)[0].Unsaved!.AwaitsRebuild);
+    }
+
+    [Fact]
+    public void A_host_with_data_waits_only_for_the_shards_that_it_lacks()
     {
         var set = new SetSketch("abcd", "bad", "bac", "bcd").Host('d', host => host with { Report = null })
             .Report('a', report => report with { Replicas = [Replica(0)] });
