@@ -320,9 +320,6 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
-    /// <summary>Whether the folder belongs to a placed set, whatever the settings say.</summary>
-    internal async Task<bool> IsPlaced(string set) => await PlacementOf(set).Read().ConfigureAwait(false) is not null;
-
     /// <summary>Writes to a journal that is readable to its end.</summary>
     private async Task<JournalReport> Change(
         Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot = null,

@@ -25,6 +25,10 @@ internal sealed class LostHosts(OfflineSystem offline, PlacementStored record, H
             return without is null
                 ? null
                 : throw new UsageException($"--without is for a placed set, and {set} is none");
+        if (offline.Plan.Raft.Replicas == 0)
+            throw new UsageException(
+                $"{set} is placed, but these settings lack autopilot:replicas. If the set has a section of its own, "
+                + "name that with --section");
         var others = record.Hosts.Select(host => host.Node).Where(host => host != self).ToList();
         if (without is null)
             return hasChosen ? null : throw new UsageException(

@@ -66,10 +66,6 @@ internal sealed class SetRecovery(
             throw new UsageException(
                 $"{Plan.Folder} has shards of {Plan.Group}, but not their number under the name {Plan.Name}. Check the "
                 + $"node's name, or recover each shard, as in --group {Plan.Group}-1");
-        if (Plan.Raft.Replicas == 0 && await offline.Node.IsPlaced(Plan.Group))
-            throw new UsageException(
-                $"{Plan.Group} is placed, but these settings lack autopilot:replicas. If the set has a section of its "
-                + "own, name that with --section");
         var chosen = Parse(only ?? $"1-{count}", count)
             ?? throw new UsageException($"--shards {only}: must be numbers from 1 to {count}, such as 1-4,7");
         List<Survivor> all = [];
