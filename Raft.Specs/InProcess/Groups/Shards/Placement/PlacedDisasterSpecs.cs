@@ -24,7 +24,7 @@ public sealed class PlacedDisasterSpecs
         await bank.Offline(2, 0, "restore", bank.Backup, "--shards", "3");
         await bank.Offline(0, 0, "restore", bank.Backup, "--shards", "3");
         await bank.Start(0, 1, 2, 3);
-        await bank.Reports("raft remove n2 --group bank-3");
+        await bank.Reports("raft remove HOST --group bank-3");
         await bank.Online(0, "remove", "n2", "--group", "bank-3");
         await bank.Reports("shard-missing");
         await bank.Online(1, "bootstrap");
