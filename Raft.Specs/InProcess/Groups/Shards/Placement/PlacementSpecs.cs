@@ -67,6 +67,16 @@ public sealed class PlacementSpecs
         await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
         await bank.Deposit(5);
 
+        // A host that is not steady yet gets no replica, although it serves through the others.
+        await bank.Lose(2);
+        bank.Settings["autopilot:stabilisation"] = "300s";
+        await bank.Start(2);
+        await bank.Balances(host: 2);
+        var health = await ShardsHealth.Ready(bank.ShardsOf(2).Groups);
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.StartsWith("This host has started without data", health.Description);
+
+        bank.Settings["autopilot:stabilisation"] = "1s";
         foreach (var host in (int[])[2, 1, 0])
         {
             await bank.Lose(host);
