@@ -142,6 +142,9 @@ internal enum ReplicaTraits
 
     /// <summary>It was restored or recovered, and awaits voters or is the only one.</summary>
     Unjoined = 1 << 7,
+
+    /// <summary>Its leader knows this member with another disk, so it counts for nothing until it is rebuilt.</summary>
+    OtherDisk = 1 << 8,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

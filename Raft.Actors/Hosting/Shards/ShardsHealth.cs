@@ -25,7 +25,7 @@ internal static class ShardsHealth
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
         return shards is [{ Placed: { Latest: { NotRebuilt: [_, ..] awaited } round, Settings: var set } }, ..]
             ? HealthCheckResult.Unhealthy(
-                "This host has started without data, and waits until all replicas of "
+                "This host has started empty or with an earlier folder, and waits until all replicas of "
                 + $"{Driver.ShardPlace.Names(awaited.Select(set.PlaceOf))} work. Placement: {round.Summary}. "
                 + result.Description)
             : result;

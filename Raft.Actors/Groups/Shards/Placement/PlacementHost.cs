@@ -232,7 +232,7 @@ internal sealed class PlacementHost(
     private bool Votes(ShardView shard, OwnReplica own) =>
         (shard.Entry?.Members ?? own.Members).IsVoter(settings.Node) && own.Stage != NodeStage.Deleted
         && shard.Replicas.GetValueOrDefault(settings.Node) is { } replica && shard.IsCurrent(replica)
-        && own.Facts?.Status.Serving.Has(Hindrances.OtherDisk) != true;
+        && !replica.Has(ReplicaTraits.OtherDisk);
 
     private bool IsOutdated(ShardView shard) =>
         shard.Replicas.GetValueOrDefault(settings.Node) is { } replica && shard.IsOutdated(replica);

@@ -94,6 +94,8 @@ internal static class HistoryRules
             return $"the shard has no leader, so it may need the replica on {host}";
         return !shard.Members.IsMember(host) || replica.Has(ReplicaTraits.Stopped)
             ? null
+            : replica.Has(ReplicaTraits.Differs)
+                ? $"{host} knows of a difference, and may have the right state. Follow the advice of raft status"
             : $"the replica on {host} works, and placement decides where it runs. To drain that host: {remove}";
     }
 

@@ -61,6 +61,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(LastIndex > 0, ReplicaTraits.HasData)
             | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
+            | If(status?.Serving.Has(Hindrances.OtherDisk) == true, ReplicaTraits.OtherDisk)
             | If(IsUnjoined, ReplicaTraits.Unjoined)
             | If(isStarting || Facts?.IsUnverified == true, ReplicaTraits.Unverified)
             | If(differs || Stage == NodeStage.Refused, ReplicaTraits.Differs);

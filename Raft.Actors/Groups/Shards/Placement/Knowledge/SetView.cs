@@ -151,7 +151,8 @@ internal sealed class SetView
                 continue;
             if (replica.Has(ReplicaTraits.Differs))
                 return $"{member} reports that a replay, a release or a state differs";
-            if (replica.Has(ReplicaTraits.Unverified))
+            // A replica on another disk gets no commit index, so its check can end only during its rebuild.
+            if (replica.Has(ReplicaTraits.Unverified) && !replica.Has(ReplicaTraits.OtherDisk))
                 return $"{member} is still checking its replay";
         }
 

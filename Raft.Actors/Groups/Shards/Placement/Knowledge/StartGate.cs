@@ -5,7 +5,8 @@ namespace Raft.Actors.Placement;
 /// <summary>
 /// Keeps a starting host unready until the replicas that were lost with a disk are rebuilt. It can serve every key
 /// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. An empty host waits for
-/// all shards, because it may replace one of another name. Any other waits only for those that it should have.
+/// all shards, because it may replace one of another name. Any other waits only for those that it should have. Its folder
+/// may be an earlier one, so only the report of a shard's leader shows which those are.
 /// </summary>
 /// <param name="shards">The number of shards.</param>
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
@@ -33,7 +34,7 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
         {
             if (wasEmpty || Lacks(set.Settings.Node, shard, own.Replicas[shard.Index]))
                 _awaited.Add(shard.Index);
-            if (!_awaited.Contains(shard.Index) || IsWhole(set, shard))
+            if (_awaited.Contains(shard.Index) ? IsWhole(set, shard) : OwesNothing(set.Settings.Node, shard))
                 _passed.Add(shard.Index);
         }
 
@@ -41,10 +42,19 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
     }
 
     private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) =>
-        shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self));
+        shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)
+            || shard.Replicas.GetValueOrDefault(self)?.Has(ReplicaTraits.OtherDisk) == true);
+
+    private static bool OwesNothing(NodeId self, ShardView shard) =>
+        shard.Lead is not null && (!shard.NextVoters.Contains(self) || Counts(self, shard));
+
+    /// <summary>Having data is not enough: only a leader can tell a replica that it is on the right disk.</summary>
+    private static bool Counts(NodeId host, ShardView shard) => shard.Replicas.GetValueOrDefault(host) is { } replica
+        && replica.Has(ReplicaTraits.HasData) && replica.Has(ReplicaTraits.HasLeader)
+        && !replica.Has(ReplicaTraits.OtherDisk);
 
     private static bool IsWhole(SetView set, ShardView shard) =>
         shard is { Lead.IsCommitted: true, Members: { IsJoint: false, Voters: var voters } }
         && voters.Count >= set.Settings.Replicas && !SetView.Unwell(shard).Any()
-        && voters.All(voter => shard.Replicas[voter].Has(ReplicaTraits.HasData));
+        && voters.All(voter => Counts(voter, shard));
 }

@@ -41,6 +41,8 @@ internal static class DrainCheck
         return set.HeldBy(host).Where(shard => !shard.IsServed).ToList() is [_, ..] down
             ? $"{host} is given up, but nothing can rebuild {set.NamesOf(down)} without a leader. Keep its disk, which "
                 + "may have the latest writes, and see raft status"
+            : set.HeldBy(host).Where(shard => set.WhyFrozen(shard) is not null).ToList() is [var first, ..] frozen
+                ? $"{host} is given up, but the rebuild of {set.NamesOf(frozen)} waits, because {set.WhyFrozen(first)}"
             : $"{host} is given up, and its replicas of {name} are rebuilt on other hosts";
     }
 }

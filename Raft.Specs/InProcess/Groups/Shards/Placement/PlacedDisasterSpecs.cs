@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Hosting;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Embedding.Admin;
@@ -34,6 +36,35 @@ public sealed class PlacedDisasterSpecs
         await bank.Start(3);
         await bank.Settled();
         Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
+    }
+
+    [Fact]
+    public async Task A_host_that_returns_with_its_earlier_folder_is_ready_only_when_its_replicas_count_again()
+    {
+        await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
+        var (folder, earlier) = (bank.Shop.Data(2), Path.Combine(bank.Shop.Folder, "earlier", "volume"));
+        await bank.Deposit(5);
+        await bank.Balances(2);
+        await bank.Stop(2);
+        Directory.CreateDirectory(Path.GetDirectoryName(earlier)!);
+        Directory.Move(folder, earlier);
+        await StartUntilReady();
+        await bank.Deposit(1);
+        await bank.Lose(2);
+        Directory.Move(earlier, folder);
+
+        await StartUntilReady();
+
+        await bank.Stop(1);
+        Assert.All(await bank.Balances(2), balance => Assert.Equal(6, balance));
+
+        async Task StartUntilReady()
+        {
+            await bank.Start(2);
+            await Wait.For(
+                "it is ready", () => ShardsHealth.Ready(bank.ShardsOf(2).Groups),
+                health => health.Status != HealthStatus.Unhealthy);
+        }
     }
 
     [Fact]

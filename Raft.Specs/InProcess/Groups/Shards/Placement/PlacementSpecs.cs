@@ -74,7 +74,7 @@ public sealed class PlacementSpecs
         await bank.Balances(host: 2);
         var health = await ShardsHealth.Ready(bank.ShardsOf(2).Groups);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.StartsWith("This host has started without data", health.Description);
+        Assert.StartsWith("This host has started empty", health.Description);
 
         bank.Settings["autopilot:stabilisation"] = "1s";
         foreach (var host in (int[])[2, 1, 0])

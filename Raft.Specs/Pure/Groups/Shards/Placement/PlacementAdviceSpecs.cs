@@ -68,5 +68,15 @@ public sealed class PlacementAdviceSpecs
         Assert.Contains("bank-1 without a leader. Keep its disk", DrainCheck.Outcome(set.View, Id('c')));
     }
 
+    [Fact]
+    public void A_removal_says_that_a_difference_comes_first()
+    {
+        var set = new SetSketch("abcd", "abc").Remove('c').Host('c', host => host with { Report = null })
+            .Replicas('b', replica => replica with { Traits = replica.Traits | ReplicaTraits.Differs }).View;
+
+        Assert.Contains("the rebuild of bank-1 waits, because b reports", DrainCheck.Outcome(set, Id('c')));
+        Assert.Contains("may have the right state", HistoryRules.WhyNotSetAside(set, set.Shards[0], Id('b')));
+    }
+
     private static PlacementProblems ProblemsOf(SetSketch set) => new(set.View, PlacementPlan.Of(set.View), null);
 }

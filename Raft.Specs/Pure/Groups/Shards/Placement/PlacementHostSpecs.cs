@@ -119,6 +119,21 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void A_host_with_an_earlier_folder_waits_until_its_replica_counts_again()
+    {
+        const ReplicaTraits Follows = ReplicaTraits.HasData | ReplicaTraits.HasLeader;
+        var gate = new StartGate(1);
+        var own = new HostFacts([new(NodeStage.Running, MembersOf("bac"), 9, History)], [], default, null, 0, 0);
+
+        Assert.Empty(With(ReplicaTraits.HasData));              // without a leader, its node is not ready either
+        Assert.Equal([0], With(Follows | ReplicaTraits.OtherDisk));
+        Assert.Empty(With(Follows));
+
+        List<int> With(ReplicaTraits traits) =>
+            gate.Awaited(new SetSketch("abc", "bac").Replicas('a', one => one with { Traits = traits }).View, own);
+    }
+
+    [Fact]
     public void A_replica_that_has_moved_is_released_after_a_while_and_only_when_that_is_stored()
     {
         var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');

@@ -55,6 +55,16 @@ public sealed class PlacementPlanSpecs
         Assert.Contains(reason, Assert.Single(PlacementPlan.Of(set.View).Waits).Reason);
     }
 
+    [Fact]
+    public void A_replica_in_an_earlier_folder_is_rebuilt_although_its_replay_is_pending()
+    {
+        var set = new SetSketch("abc", "abc")
+            .Replicas('a', one => one with { Lead = one.Lead! with { Emptied = [Id('b')] } })
+            .Replicas('b', one => one with { Traits = ReplicaTraits.Unverified | ReplicaTraits.OtherDisk });
+
+        Assert.StartsWith("Rebuilds bank-1 on b", Assert.Single(set.Steps));
+    }
+
     [Theory]
     [InlineData(ShardBytes / 2, false)]
     [InlineData(0, true)]
