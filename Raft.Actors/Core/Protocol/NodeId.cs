@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Raft.Actors.Protocol;
 
 /// <summary>The name of a node, such as <c>node-1</c>. It is unique in the node's group.</summary>
@@ -9,10 +11,12 @@ public readonly record struct NodeId(string Value) : IComparable<NodeId>
     /// <summary>The most characters of a node's name.</summary>
     public const int MaxLength = 64;
 
+    private static readonly SearchValues<char> Allowed =
+        SearchValues.Create("-._0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
     /// <summary>Whether <paramref name="value"/> is a valid name.</summary>
     public static bool IsValid(string? value) =>
-        value is { Length: > 0 and <= MaxLength }
-        && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+        value is { Length: > 0 and <= MaxLength } && !value.AsSpan().ContainsAnyExcept(Allowed);
 
     /// <inheritdoc/>
     public int CompareTo(NodeId other) => string.CompareOrdinal(Value, other.Value);

@@ -7,16 +7,21 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
+using Raft.Actors.Protocol.Serialization;
+using Raft.Actors.Threads;
 
 namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// A connection of Akka.Remote. Each message is a frame: its length in four bytes, and its bytes. The sender's thread
-/// writes to the socket, and the thread that waits for sockets passes a message to Akka.Remote.
+/// writes to the socket, and the thread that waits for sockets passes a message on.
 /// </summary>
 internal sealed class PeerConnection : AssociationHandle
 {
     private const int LengthBytes = sizeof(int), ChunkBytes = 64 << 10, MostGreetingBytes = 4 << 10;
+
+    /// <summary>A sender may be a node, whose thread must not go on writing what others keep adding.</summary>
+    private const int ChunksOfSender = 4;
 
     // Akka.Remote would queue a refused message too. Raft's windows and the budget of responses limit what waits.
     // The first piece of each frame has the frame's length.
@@ -28,7 +33,7 @@ internal sealed class PeerConnection : AssociationHandle
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _reads;
     private ReadOnlyMemory<byte> _rest;         // of the piece that is being sent
-    private bool _isSending, _isClosing;
+    private bool _isSending, _isClosing, _isFollowed;
 
     /// <param name="local">The address of this actor system.</param>
     /// <param name="remote">The other end.</param>
@@ -60,23 +65,15 @@ internal sealed class PeerConnection : AssociationHandle
     /// <summary>It never waits. Returns false only if the connection is closed.</summary>
     public override bool Write(ByteString payload)
     {
-        var pieces = _settings.Parcels is { } parcels ? MessageFrame.Expand(payload.Span, parcels) : null;
-        lock (_waiting)
-        {
-            if (_isClosing)
-                return false;
-            if (pieces is null)
-                _waiting.Enqueue((payload.Length, payload.Memory));
-            else
-                Enqueue(pieces);
-            if (_isSending)
-                return true;
-            _isSending = true;
-        }
-
-        _ = Send();
+        if (!Enqueue([payload.Memory], payload.Length))
+            return false;
+        _isFollowed = _isFollowed || _settings.Shortcut?.Out.Follow(this, payload.Memory) == true;
         return true;
     }
+
+    /// <summary>Sends a frame that is in pieces. Returns false if it is too long, or the connection is closed.</summary>
+    public bool Write(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int length) =>
+        length <= _settings.FrameBytes - LengthBytes && Enqueue(pieces, length);
 
     /// <summary>Closes the connection after the waiting messages, or at the time limit.</summary>
     [Obsolete("As in the base class: use the method with a reason.")]
@@ -92,12 +89,22 @@ internal sealed class PeerConnection : AssociationHandle
     }
 
     /// <summary>Adds all pieces or none, also if the memory is exhausted.</summary>
-    private void Enqueue(List<ReadOnlyMemory<byte>> pieces)
+    private bool Enqueue(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int length)
     {
-        _waiting.EnsureCapacity(_waiting.Count + pieces.Count);
-        _waiting.Enqueue((pieces.Sum(static piece => piece.Length), pieces[0]));
-        for (var i = 1; i < pieces.Count; i++)
-            _waiting.Enqueue((null, pieces[i]));
+        lock (_waiting)
+        {
+            if (_isClosing)
+                return false;
+            _waiting.EnsureCapacity(_waiting.Count + pieces.Length);
+            for (var i = 0; i < pieces.Length; i++)
+                _waiting.Enqueue((i == 0 ? length : null, pieces[i]));
+            if (_isSending)
+                return true;
+            _isSending = true;
+        }
+
+        _ = Send(ChunksOfSender);
+        return true;
     }
 
     private void Close()
@@ -112,14 +119,21 @@ internal sealed class PeerConnection : AssociationHandle
         _closed.TrySetResult();
     }
 
-    private async Task Send()
+    private async Task Send(long mostChunks)
     {
-        var chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
         try
         {
+            using var chunk = new RentedBytes(ChunkBytes);
             bool isLast;
-            while (Fill(chunk, out isLast) is > 0 and var count)
-                await _stream.WriteAsync(chunk.AsMemory(0, count)).ConfigureAwait(false);
+            while (Fill(chunk.Span, out isLast) is > 0 and var count)
+            {
+                await _stream.WriteAsync(chunk.Array.AsMemory(0, count)).ConfigureAwait(false);
+                if (--mostChunks > 0)
+                    continue;
+                WorkerThreads.Background.Run(() => _ = Send(long.MaxValue));
+                return;
+            }
+
             if (isLast)
                 Close();
         }
@@ -128,13 +142,9 @@ internal sealed class PeerConnection : AssociationHandle
             Report(failure);
             Close();                            // then Receive reports the end
         }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(chunk);
-        }
     }
 
-    /// <summary>Copies the next bytes to send. If there are none, the next <see cref="Write"/> starts again.</summary>
+    /// <summary>Copies the next bytes to send. If there are none, the next frame starts again.</summary>
     private int Fill(Span<byte> chunk, out bool isClosing)
     {
         lock (_waiting)
@@ -181,7 +191,7 @@ internal sealed class PeerConnection : AssociationHandle
                     await Task.Yield();
                 var read = await reading;
                 var rest = read.Buffer;
-                isOpen = Deliver(ref rest, listener, slow) && !read.IsCompleted;
+                isOpen = DeliverAll(ref rest, listener, slow) && !read.IsCompleted;
                 slow?.Read(isInFrame: isOpen && !rest.IsEmpty);
                 reader.AdvanceTo(rest.Start, rest.End);
                 if (isOpen)
@@ -218,7 +228,7 @@ internal sealed class PeerConnection : AssociationHandle
     }
 
     /// <summary>Passes on the complete frames. Returns false after an invalid length.</summary>
-    private bool Deliver(ref ReadOnlySequence<byte> rest, IHandleEventListener listener, SlowFrames? slow)
+    private bool DeliverAll(ref ReadOnlySequence<byte> rest, IHandleEventListener listener, SlowFrames? slow)
     {
         for (SequenceReader<byte> bytes = new(rest); bytes.TryReadLittleEndian(out int written); bytes = new(rest))
         {
@@ -235,26 +245,27 @@ internal sealed class PeerConnection : AssociationHandle
             if (rest.Length - LengthBytes < length)
                 break;
             if (length > 0)
-            {
-                var frame = UnsafeByteOperations.UnsafeWrap(Keep(rest.Slice(LengthBytes, length)));
-                slow?.Arrived(frame);
-                listener.Notify(new InboundPayload(frame));
-            }
-
+                Deliver(rest.Slice(LengthBytes, length), listener, slow);
             rest = rest.Slice(LengthBytes + length);
         }
 
         return true;
     }
 
-    /// <summary>Takes a frame out of the reader's buffers.</summary>
-    private byte[] Keep(ReadOnlySequence<byte> frame)
+    /// <summary>Passes on a frame. <paramref name="slow"/> is null if the other end has not greeted.</summary>
+    private void Deliver(ReadOnlySequence<byte> frame, IHandleEventListener listener, SlowFrames? slow)
     {
-        if (_settings.Parcels is { } parcels && MessageFrame.Reduce(frame, parcels) is { } reduced)
-            return reduced;
+        if (slow is not null && !Volatile.Read(ref _isClosing) && _settings.Shortcut?.In.TryDeliver(frame) == true)
+        {
+            slow.TookShortcut();
+            return;
+        }
+
         var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length);
         frame.CopyTo(copy);
-        return copy;
+        var kept = UnsafeByteOperations.UnsafeWrap(copy);
+        slow?.Arrived(kept);
+        listener.Notify(new InboundPayload(kept));
     }
 
     /// <summary>Akka.Remote reports a lost connection itself.</summary>

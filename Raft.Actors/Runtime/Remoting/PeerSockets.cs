@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 
@@ -20,8 +19,8 @@ internal sealed class PeerSockets(Config config, PeerSettings peers)
     /// <summary>Whether each connection has a <see cref="ReadingThread"/>.</summary>
     public bool HasReadingThreads { get; init; }
 
-    /// <summary>The large messages of the actor system, or null if they pass through Akka.Remote.</summary>
-    public Parcels? Parcels { get; init; }
+    /// <summary>The way past the actors of Akka.Remote, or null if they must see every message.</summary>
+    public (FrameSender Out, FrameReceiver In)? Shortcut { get; init; }
 
     /// <summary>The size of the largest message.</summary>
     public int FrameBytes { get; } = (int)config.GetByteSize("maximum-frame-size")!;

@@ -15,7 +15,6 @@ public sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithS
     private const string Name = "raft";
 
     private Keyring? _keys;
-    private Parcels? _parcels;
 
     /// <inheritdoc/>
     public override int Identifier => SerializerId;
@@ -40,18 +39,13 @@ public sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithS
     /// <exception cref="ArgumentException">The type of <paramref name="o"/> has no format.</exception>
     public override string Manifest(object o) => RaftCodec.ManifestOf(o);
 
-    // These are created at the first use, because an actor system creates its serializers before its extensions.
+    // The keyring is read at the first use, because an actor system creates its serializers before its extensions.
     private ClusterSecret? Secret => (_keys ??= Keyring.Of(system)).Secret;
-
-    private Parcels Parcels => _parcels ??= Parcels.Of(system);
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The type of <paramref name="obj"/> has no format.</exception>
     public override byte[] ToBinary(object obj)
     {
-        // Only nodes send these, and never inside another message, where the transport would not find the ticket.
-        if (obj is PeerEnvelope envelope && Parcels.Pack(envelope) is { } ticket)
-            return ticket;
         var bytes = RaftCodec.Encode(obj);
         var manifest = RaftCodec.ManifestOf(obj);
         return RaftCodec.Travels(manifest) && Secret is { } secret ? MessageTag.AddTo(secret, manifest, bytes) : bytes;
@@ -72,8 +66,7 @@ public sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithS
     {
         if (!RaftCodec.Travels(manifest))
             return RaftCodec.Decode(manifest, bytes);
-        return Parcels.Take(bytes)?.Message
-            ?? (Secret is { } secret ? MessageTag.Check(secret, manifest, bytes) : null)
+        return (Secret is { } secret ? MessageTag.Check(secret, manifest, bytes) : null)
             ?? RaftCodec.Decode(manifest, bytes);
     }
 }

@@ -6,7 +6,6 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Raft.Actors.Protocol;
-using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Remoting;
 
@@ -40,16 +39,14 @@ public class RaftTcpTransport : Transport
     {
         ArgumentNullException.ThrowIfNull(system);
         (System, Config) = (system, config);
-        // Another transport would send a ticket as it is, and an adapter could drop it.
-        var getsAllFrames = system.Settings.Config.GetStringList("akka.remote.enabled-transports", []).Count == 1
-            && config.GetStringList("applied-adapters", []).Count == 0;
         var peers = new PeerSettings(system.Settings.Config);
         _sockets = new PeerSockets(config, peers)
         {
             HasReadingThreads = Threads.NodeThreads.AreOwn(system),
-            Parcels = getsAllFrames ? Parcels.Of(system) : null,
+            Shortcut = MustAkkaSeeAll(system.Settings.Config.GetConfig("akka.remote"), config)
+                ? null
+                : (FrameSender.Of(system), new FrameReceiver((ExtendedActorSystem)system)),
         };
-        _sockets.Parcels?.Open(_sockets.FrameBytes);
         _log = Logging.GetLogger(system, typeof(RaftTcpTransport));
         _owners = new AddressOwners(_log);
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(
@@ -128,6 +125,12 @@ public class RaftTcpTransport : Transport
 
     /// <inheritdoc/>
     public override Task<bool> ManagementCommand(object message) => Task.FromResult(false);
+
+    /// <summary>It must if it logs messages, if an adapter changes them, or if it has several addresses.</summary>
+    private static bool MustAkkaSeeAll(Config? remote, Config transport) => remote is null
+        || remote.GetBoolean("log-sent-messages") || remote.GetBoolean("log-received-messages")
+        || remote.GetStringList("enabled-transports", []).Count != 1
+        || transport.GetStringList("applied-adapters", []).Count > 0;
 
     private async Task Accept(Socket server, Task<IAssociationEventListener> registered)
     {

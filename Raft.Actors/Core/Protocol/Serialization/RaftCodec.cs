@@ -80,7 +80,7 @@ internal static class RaftCodec
     }
 
     /// <summary>Writes a message as <see cref="Encode"/> does, but does not copy its large commands.</summary>
-    public static List<ReadOnlyMemory<byte>> EncodePieces(PeerEnvelope message)
+    public static List<ReadOnlyMemory<byte>> EncodePieces(object message)
     {
         using var writer = new WireWriter();
         FormatOf(message).Write(writer, message);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
@@ -48,8 +49,9 @@ internal sealed class BundleReader : UntypedActor
 
         try
         {
-            // A copy, because an entry in the log of one group must not keep the whole bundle in memory.
-            Deliver(item, RaftCodec.Decode(item.Manifest, item.Message.ToArray()));
+            // An entry in the log of one group must not keep the whole bundle in memory.
+            var bytes = MemoryMarshal.TryGetArray(item.Message, out var part) ? part : item.Message.ToArray();
+            Deliver(item, RaftCodec.DecodeRented(item.Manifest, bytes));
         }
         catch (UnreadableMessageException unreadable)
         {

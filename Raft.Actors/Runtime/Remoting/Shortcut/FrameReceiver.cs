@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Runtime.InteropServices;
+using System.Text;
+using Akka.Actor;
+using Raft.Actors.Protocol;
+using Raft.Actors.Protocol.Serialization;
+using Raft.Actors.Security;
+
+namespace Raft.Actors.Remoting;
+
+/// <summary>
+/// Reads the library's frequent messages from the buffer of their connection, and passes them straight to their actor.
+/// Anything unusual is left to Akka.Remote and the serializer, which report it. Any thread may use this class.
+/// </summary>
+internal sealed class FrameReceiver(ExtendedActorSystem system)
+{
+    private const int MostPaths = 4096, LongestPath = 512;
+
+    // These may overtake other messages. An application's own messages must keep their order, and so are not here.
+    private static readonly Type[] Types =
+    [
+        typeof(PeerEnvelope), typeof(Bundle), typeof(ClientCall), typeof(CallBatch), typeof(ClientReturn),
+        typeof(ReturnBatch), typeof(AnswerPart),
+    ];
+
+    private static readonly FrozenSet<string> Manifests =
+        RaftCodec.Types.Where(one => Types.Contains(one.Type)).Select(one => one.Manifest).ToFrozenSet();
+
+    // A local actor is looked up each time, because another one can take its path.
+    private readonly ConcurrentDictionary<string, (ActorPath Path, IActorRef? Remote)> _paths = [];
+    private int _added;
+
+    private Keyring Keys => field ??= Keyring.Of(system);
+
+    /// <summary>Returns whether the frame is delivered. The caller can use its buffer again.</summary>
+    public bool TryDeliver(ReadOnlySequence<byte> frame)
+    {
+        if (frame.IsSingleSegment && MemoryMarshal.TryGetArray(frame.First, out var whole))
+            return TryDeliver(whole);
+        using var joined = new RentedBytes((int)frame.Length);
+        frame.CopyTo(joined.Span);
+        return TryDeliver(new ArraySegment<byte>(joined.Array, 0, joined.Span.Length));
+    }
+
+    private bool TryDeliver(ArraySegment<byte> bytes)
+    {
+        if (MessageFrame.Read(bytes) is not { } frame || !Manifests.Contains(frame.Manifest)
+            || ActorAt(frame.Recipient) is not ActorRefWithCell recipient || ActorAt(frame.Sender) is not { } sender
+            || (Keys.Secret is { } secret && MessageTag.Check(secret, frame.Manifest, frame.Message) is not null))
+            return false;
+        try
+        {
+            recipient.Tell(RaftCodec.DecodeRented(frame.Manifest, frame.Message), sender);
+            return true;
+        }
+        catch (UnreadableMessageException)
+        {
+            return false;
+        }
+    }
+
+    private IActorRef? ActorAt(ReadOnlySpan<byte> written)
+    {
+        Span<char> text = stackalloc char[Math.Min(written.Length, LongestPath)];
+        if (text.IsEmpty || Ascii.ToUtf16(written, text, out _) != OperationStatus.Done)
+            return null;
+        return _paths.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text, out var known)
+            ? known.Remote ?? system.Provider.ResolveActorRef(known.Path)
+            : Add(new string(text));
+    }
+
+    private IActorRef? Add(string text)
+    {
+        // The system has no address until Akka.Remote has started.
+        if (Parse(text) is not { } path || path.Address.Protocol != system.Provider.DefaultAddress?.Protocol)
+            return null;
+        if (Interlocked.Increment(ref _added) % MostPaths == 0)
+            _paths.Clear();
+        var actor = system.Provider.ResolveActorRef(path);
+        _paths[text] = (path, actor is IActorRefScope { IsLocal: false } ? actor : null);
+        return actor;
+    }
+
+    private static ActorPath? Parse(string text)
+    {
+        try
+        {
+            return ActorPath.TryParse(text, out var path) ? path : null;
+        }
+        catch (Exception wrong) when (wrong is FormatException or ArgumentException or IndexOutOfRangeException)
+        {
+            return null;                        // TryParse throws at a uid that is not a number
+        }
+    }
+}
