@@ -52,10 +52,9 @@ internal sealed class EventTable : IDisposable
     private readonly ActorSystem _system;
     private readonly TableNames _names;
     private readonly SqliteConnection _file;
-    private readonly SqliteCommand _begin;
-    private readonly SqliteCommand _commit;
     private readonly int _pageBytes;
     private sqlite3_stmt? _insert;              // ADO.NET would need the payload in an array of its own
+    private sqlite3_stmt? _begin, _commit;
 
     /// <summary>The path of the database, without links.</summary>
     public string File => _file.DataSource;
@@ -69,10 +68,6 @@ internal sealed class EventTable : IDisposable
         _names = new TableNames(
             config, Section, ("table-name", "event_journal"), ("metadata-table-name", "journal_metadata"));
         _file = SqliteFile.Open(config, Section, _names.In(Create));
-        // IMMEDIATE takes the write lock at the start. So a transaction cannot fail later because another one has the
-        // lock.
-        _begin = _file.Prepare("BEGIN IMMEDIATE", 0);
-        _commit = _file.Prepare("COMMIT", 0);
         _pageBytes = _file.PageBytes();
         _file.Run($"PRAGMA cache_spill = {MostUnwrittenBytes / _pageBytes}");
         _file.LimitLog(MostLogBytes);
@@ -81,11 +76,11 @@ internal sealed class EventTable : IDisposable
     /// <summary>Whether the transactions since the last checkpoint have filled the write-ahead log.</summary>
     public bool NeedsCheckpoint => (long)WrittenPages(reset: false) * _pageBytes >= CheckpointBytes;
 
-    /// <summary>Starts a transaction.</summary>
-    public void Begin() => _begin.ExecuteNonQuery();
+    /// <summary>Starts a transaction. It takes the write lock at once, so that it cannot lack it later.</summary>
+    public void Begin() => Step(ref _begin, "BEGIN IMMEDIATE");
 
     /// <summary>Commits the transaction. When this method returns, the transaction is durable.</summary>
-    public void Commit() => CombinedWrites.Commit(_file.Handle!, () => _commit.ExecuteNonQuery());
+    public void Commit() => CombinedWrites.Commit(_file.Handle!, () => Step(ref _commit, "COMMIT"));
 
     /// <summary>Adds an event to the transaction.</summary>
     public void Insert(IPersistentRepresentation e)
@@ -176,8 +171,8 @@ internal sealed class EventTable : IDisposable
 
     public void Dispose()
     {
-        _begin.Dispose();
-        _commit.Dispose();
+        _begin?.Dispose();
+        _commit?.Dispose();
         _insert?.Dispose();
         _file.Dispose();
     }
@@ -194,6 +189,18 @@ internal sealed class EventTable : IDisposable
         Check(raw.sqlite3_bind_int(_insert, 6, serializerId));
         Check(raw.sqlite3_step(_insert));
         Check(raw.sqlite3_reset(_insert));
+    }
+
+    private void Step(ref sqlite3_stmt? statement, string sql)
+    {
+        if (statement is null)
+            Check(raw.sqlite3_prepare_v2(_file.Handle, sql, out statement));
+        var isLocked = raw.sqlite3_step(statement) is raw.SQLITE_BUSY or raw.SQLITE_LOCKED;
+        var code = raw.sqlite3_reset(statement);
+        if (isLocked)
+            _file.Run(sql);                     // ADO.NET waits for another connection's lock
+        else
+            Check(code);
     }
 
     private void DeleteRows(string persistenceId, long to)

@@ -125,9 +125,9 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private List<SharedMark> Save(List<SharedMark> marks)
     {
         OpenFile.Run("BEGIN IMMEDIATE");
-        foreach (var (owner, mark, _, _) in marks)
-            Insert(OpenFile, new SnapshotRow(
-                owner + PluginImages.MarkEnding, 1, DateTime.UtcNow.Ticks, StoredPayload.Of(mark, Context.System)));
+        Insert(OpenFile, marks.Select(one => new SnapshotRow(
+            one.Owner + PluginImages.MarkEnding, 1, DateTime.UtcNow.Ticks,
+            StoredPayload.Of(one.Mark, Context.System))));
         OpenFile.Run("COMMIT");
         return marks;
     }
@@ -203,7 +203,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         return new SaveSnapshotSuccess(metadata);
     }
 
-    private void Insert(SqliteConnection file, SnapshotRow row)
+    private void Insert(SqliteConnection file, params IEnumerable<SnapshotRow> rows)
     {
         using var command = file.Prepare(
             Names.In(
@@ -213,8 +213,8 @@ public sealed partial class SqliteSnapshotStore : ActorBase
                 VALUES (@0, @1, @2, @3, @4, @5)
                 """),
             6);
-        var (bytes, serializer, manifest) = row.Payload;
-        command.With(row.Owner, row.SequenceNr, row.Ticks, manifest, bytes, serializer).ExecuteNonQuery();
+        foreach (var (owner, sequenceNr, ticks, (bytes, serializer, manifest)) in rows)
+            command.With(owner, sequenceNr, ticks, manifest, bytes, serializer).ExecuteNonQuery();
     }
 
     private DeleteSnapshotSuccess Delete(DeleteSnapshot request)
