@@ -85,6 +85,9 @@ public sealed class EntryLog
     internal static bool Covers((long Term, long Index) one, (long Term, long Index) other) =>
         one.Term != other.Term ? one.Term > other.Term : one.Index >= other.Index;
 
+    /// <summary>Turns on <see cref="EntryRows.PacksPayloads"/>.</summary>
+    internal void PackPayloads() => _rows.PacksPayloads = true;
+
     /// <summary>Replaces the entry at an index by a no-op with the same index, term and time.</summary>
     internal void Skip(long index)
     {

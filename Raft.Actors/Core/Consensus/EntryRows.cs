@@ -11,11 +11,20 @@ internal sealed class EntryRows
 {
     private const int ChunkRows = 64;
 
+    /// <summary>The payloads of a chunk must together stay below the size of a large object.</summary>
+    private const int LargestPacked = 1024;
+
     private readonly List<Row[]> _chunks = [];
     private int _first;                         // the place of row 0 in the first chunk
 
     /// <summary>The number of rows.</summary>
     public int Count { get; private set; }
+
+    /// <summary>
+    /// Whether the small payloads of a full chunk move into one array, for the same reason. A state machine that kept
+    /// a payload would then keep that whole array.
+    /// </summary>
+    public bool PacksPayloads { get; set; }
 
     /// <summary>A row. The oldest one has the number 0.</summary>
     public ref Row this[long number]
@@ -34,6 +43,8 @@ internal sealed class EntryRows
         if (_first + Count == _chunks.Count * ChunkRows)
             _chunks.Add(new Row[ChunkRows]);
         this[Count++] = row;
+        if (PacksPayloads && _first + Count == _chunks.Count * ChunkRows)
+            Pack(_chunks[^1]);
     }
 
     /// <summary>Removes the oldest rows.</summary>
@@ -53,6 +64,22 @@ internal sealed class EntryRows
         Count = count;
     }
 
+    private static void Pack(Span<Row> chunk)
+    {
+        var length = 0;
+        foreach (ref var row in chunk)
+            length += row.IsSmall ? row.Payload.Length : 0;
+        var free = GC.AllocateUninitializedArray<byte>(length).AsMemory();
+        foreach (ref var row in chunk)
+        {
+            if (!row.IsSmall)
+                continue;
+            row.Payload.CopyTo(free);
+            row = row with { Payload = free[..row.Payload.Length] };
+            free = free[row.Payload.Length..];
+        }
+    }
+
     // Zeroes removed rows. Their chunk may stay in use, and must not keep their payloads alive.
     private void Clear(int from, int to)
     {
@@ -68,7 +95,6 @@ internal sealed class EntryRows
         private readonly EntryKind _kind = entry.Kind;
         private readonly long _clockMs = entry.ClockMs;
         private readonly long _session = entry.Session, _sequence = entry.Sequence, _acknowledged = entry.Acknowledged;
-        private readonly ReadOnlyMemory<byte> _payload = entry.Payload;
         private readonly ClusterConfiguration? _configuration = entry.Configuration;
 
         public long Term { get; } = entry.Term;
@@ -79,7 +105,11 @@ internal sealed class EntryRows
         /// </summary>
         public long Sum { get; } = sum;
 
-        public int SizeBytes => _payload.Length + LogEntry.OverheadBytes;
+        public ReadOnlyMemory<byte> Payload { get; init; } = entry.Payload;
+
+        public bool IsSmall => Payload.Length is > 0 and <= LargestPacked;
+
+        public int SizeBytes => Payload.Length + LogEntry.OverheadBytes;
 
         public LogEntry ToEntry(long index) => new()
         {
@@ -90,7 +120,7 @@ internal sealed class EntryRows
             Session = _session,
             Sequence = _sequence,
             Acknowledged = _acknowledged,
-            Payload = _payload,
+            Payload = Payload,
             Configuration = _configuration,
         };
     }

@@ -137,6 +137,8 @@ internal sealed partial class NodeDriver
         replica.Founding.Doubt = _doubt;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
         replica.Founding.Sight = replica.Levels.Sight = Settings.Sight;
+        if (Abilities.Rehearsal is not null)
+            Ledger.Log.PackPayloads();          // such a machine decodes its commands, and keeps none of their bytes
         _scrubber.Rest();
         Role = new Follower(replica, now);
         _output.UpdateMembers();

@@ -41,7 +41,7 @@ internal static class RecordedEffects
             return step;
         var agenda = own.Aggregate(step.Agenda, (rest, effect) => rest.WithoutEffect(effect.Id));
         for (var i = 0; i < recorded.Count; i++)
-            agenda = agenda.With(new PendingEffect(new(index, i + 1), recorded[i]));
+            agenda = agenda.With(new PendingEffect(new(index, i + 1), recorded[i].ToArray()));     // see EntryRows
         var agrees = AreEqual(emitted, recorded.ConvertAll(effect => AgendaHash.EffectAsToday(handlers, effect)));
         return step with { Agenda = agenda, Disagreement = agrees ? null : Explain(step, emitted, recorded) };
     }
