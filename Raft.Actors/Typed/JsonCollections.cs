@@ -198,6 +198,9 @@ internal sealed class JsonCollections : JsonConverterFactory
         where TAll : IEnumerable<KeyValuePair<TKey, TValue>>
         where TKey : notnull
     {
+        private Action<Utf8JsonWriter, TKey>? _writeKey;
+        private Action<Utf8JsonWriter, TValue>? _writeValue;
+
         protected override KeyValuePair<TKey, TValue> ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options)
         {
             if (reader.TokenType != JsonTokenType.StartArray || !reader.Read())
@@ -223,8 +226,8 @@ internal sealed class JsonCollections : JsonConverterFactory
             Utf8JsonWriter writer, KeyValuePair<TKey, TValue> item, JsonSerializerOptions options)
         {
             writer.WriteStartArray();
-            JsonSerializer.Serialize(writer, item.Key, Contract<TKey>(options));
-            JsonSerializer.Serialize(writer, item.Value, Contract<TValue>(options));
+            (_writeKey ??= JsonAtom.WriterOf(Contract<TKey>(options)))(writer, item.Key);
+            (_writeValue ??= JsonAtom.WriterOf(Contract<TValue>(options)))(writer, item.Value);
             writer.WriteEndArray();
         }
 
@@ -268,13 +271,15 @@ internal sealed class JsonCollections : JsonConverterFactory
     private sealed class SetConverter<TAll, T> : Converter<TAll, T, T>
         where TAll : IEnumerable<T>
     {
+        private Action<Utf8JsonWriter, T>? _write;
+
         protected override T ReadItem(ref Utf8JsonReader reader, JsonSerializerOptions options) =>
             JsonSerializer.Deserialize(ref reader, Contract<T>(options))!;
 
         protected override T ReadItem(JsonStream json) => json.Read<T>();
 
         protected override void WriteItem(Utf8JsonWriter writer, T item, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(writer, item, Contract<T>(options));
+            (_write ??= JsonAtom.WriterOf(Contract<T>(options)))(writer, item);
 
         protected override T KeyOf(T item) => item;
 

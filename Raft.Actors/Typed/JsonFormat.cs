@@ -182,8 +182,8 @@ internal sealed class JsonFormat
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(
         string name, ReadOnlyMemory<byte> json, Type expected, bool isReply = false) =>
-        Read(name, expected, (json, isReply), static (from, type) =>
-            JsonSerializer.Deserialize(from.json.Span, from.isReply ? type.ContractOfReply : type.Contract));
+        Read(name, expected, (json, isReply), static (from, type) => type.Flat?.Read(from.json.Span)
+            ?? JsonSerializer.Deserialize(from.json.Span, from.isReply ? type.ContractOfReply : type.Contract));
 
     /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(string name, Stream json, long length, Type expected) =>
@@ -236,7 +236,11 @@ internal sealed class JsonFormat
         (_written, _refusesNull) = (known.Version, refusesNull);
         try
         {
-            JsonSerializer.Serialize(writer, value, known.Contract);
+            if (own == known && known.Atom is { } atom)
+                atom.Write(writer, value!);
+            else
+                JsonSerializer.Serialize(writer, value, known.Contract);
+            writer.Flush();
             return (name, _written);
         }
         catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
@@ -320,6 +324,13 @@ internal sealed class JsonFormat
         public JsonTypeInfo Contract => field ??= format._options.GetTypeInfo(Type);
 
         public JsonTypeInfo ContractOfReply => field ??= format._ofReplies.GetTypeInfo(Type);
+
+        public JsonAtom? Atom => Shortcuts.Item1;
+
+        public FlatRecord? Flat => Shortcuts.Item2;
+
+        private Tuple<JsonAtom?, FlatRecord?> Shortcuts =>
+            field ??= format.IsClosed ? new(JsonAtom.Of(Contract), FlatRecord.Of(Contract)) : new(null, null);
 
         /// <summary>The type that a stored name means where this one is declared, or null.</summary>
         public KnownType? Named(string name)
