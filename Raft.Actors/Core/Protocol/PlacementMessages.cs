@@ -145,6 +145,9 @@ internal enum ReplicaTraits
 
     /// <summary>Its leader knows this member with another disk, so it counts for nothing until it is rebuilt.</summary>
     OtherDisk = 1 << 8,
+
+    /// <summary>Its own replay differs from its past.</summary>
+    ChangedPast = 1 << 9,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

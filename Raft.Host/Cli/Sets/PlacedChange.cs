@@ -25,9 +25,10 @@ internal static class PlacedChange
             await Task.Delay(Pause, cancel);
             var now = await set.Placement(client, cancel);
             var host = now?.Hosts.FirstOrDefault(one => one.Node == node);
-            if (host?.State is PlacedHostBody.Drained)
+            // A host that falls silent during its drain counts as given up, and its replicas move all the same.
+            if (host is { State: PlacedHostBody.Drained } or { State: PlacedHostBody.GivenUp, Replicas: 0 })
                 return await set.ChangeHost(client, node, null, cancel);
-            if (host is { State: PlacedHostBody.Draining } && now!.State != PlacementBody.Blocked)
+            if (host?.State is PlacedHostBody.Draining or PlacedHostBody.GivenUp && now!.State != PlacementBody.Blocked)
                 stuck.Reset();
             else
                 stuck.Start();

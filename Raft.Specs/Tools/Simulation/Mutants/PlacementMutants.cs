@@ -37,6 +37,7 @@ internal static class PlacementMutants
         new("a shard with a failing member is spread", nameof(PlacementPlan),
             "shard => SetView.Unwell(shard).Any()", "shard => false"),
         new("an earlier folder freezes its shards", nameof(SetView), "&& !replica.Has(ReplicaTraits.OtherDisk)", ""),
+        new("an edited release gets more shards", nameof(HostLoads), "&& !WouldDiverge(shard, node)", ""),
         new("a move to a full disk goes on", nameof(PlacementPlan), "&& !HostLoads.HasFilledUp(shard, host)", ""),
         new("an older release gets a replica", nameof(HostLoads),
             "&& host.Entry.Levels.Covers(shard.Members.Levels)", ""),

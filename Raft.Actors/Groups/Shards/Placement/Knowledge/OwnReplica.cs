@@ -55,6 +55,8 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
         var status = Facts?.Status;
         var differs = status?.Divergence is not null || status?.Symptoms.Any(
             one => one.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers) == true;
+        var hasChanged = status?.Symptoms.Any(
+            one => one.Code == ProblemCode.ReplayDiffers && one.Member == status.Node) == true;
         var isStarting = Stage is NodeStage.Reading or NodeStage.Waiting or NodeStage.Deleted;
         var traits = If(isStarting, ReplicaTraits.Starting)
             | If(Stage is NodeStage.Stopped or NodeStage.Refused, ReplicaTraits.Stopped)
@@ -62,6 +64,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
             | If(status?.Serving.Has(Hindrances.OtherDisk) == true, ReplicaTraits.OtherDisk)
+            | If(hasChanged, ReplicaTraits.ChangedPast)
             | If(IsUnjoined, ReplicaTraits.Unjoined)
             | If(isStarting || Facts?.IsUnverified == true, ReplicaTraits.Unverified)
             | If(differs || Stage == NodeStage.Refused, ReplicaTraits.Differs);

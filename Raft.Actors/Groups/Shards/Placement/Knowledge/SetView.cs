@@ -22,6 +22,9 @@ internal sealed record HostView(HostEntry Entry, HostReport? Report)
     /// <summary>Whether an operator has removed it while it is silent.</summary>
     public bool IsGivenUp => IsRemoved && !IsLive;
 
+    /// <summary>Whether its release has changed the past of any shard.</summary>
+    public bool ChangesPast => Report?.Replicas.Any(one => one.Has(ReplicaTraits.ChangedPast)) == true;
+
     /// <summary>Whether nothing waits for it any more.</summary>
     public bool IsGone => IsDead || IsGivenUp;
 }

@@ -5,8 +5,8 @@ namespace Raft.Actors.Placement;
 /// <summary>
 /// Keeps a starting host unready until the replicas that were lost with a disk are rebuilt. It can serve every key
 /// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. An empty host waits for
-/// all shards, because it may replace one of another name. Any other waits only for those that it should have. Its folder
-/// may be an earlier one, so only the report of a shard's leader shows which those are.
+/// all shards, because it may replace one of another name. Any other waits only for those that it should have. Its
+/// folder may be an earlier one, so only the report of a shard's leader shows which those are.
 /// </summary>
 /// <param name="shards">The number of shards.</param>
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>

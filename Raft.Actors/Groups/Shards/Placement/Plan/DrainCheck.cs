@@ -41,8 +41,10 @@ internal static class DrainCheck
         return set.HeldBy(host).Where(shard => !shard.IsServed).ToList() is [_, ..] down
             ? $"{host} is given up, but nothing can rebuild {set.NamesOf(down)} without a leader. Keep its disk, which "
                 + "may have the latest writes, and see raft status"
-            : set.HeldBy(host).Where(shard => set.WhyFrozen(shard) is not null).ToList() is [var first, ..] frozen
-                ? $"{host} is given up, but the rebuild of {set.NamesOf(frozen)} waits, because {set.WhyFrozen(first)}"
+            : PlacementPlan.Of(set).Waits.Where(one => set.Shards[one.Shard].Members.IsMember(host)).ToList()
+                is [var first, ..] waits
+                ? $"{host} is given up, but the rebuild of {set.NamesOf(waits.Select(one => set.Shards[one.Shard]))} "
+                    + $"waits, because {first.Reason}"
             : $"{host} is given up, and its replicas of {name} are rebuilt on other hosts";
     }
 }

@@ -21,6 +21,7 @@ internal sealed class HostLoads
         {
             MemoryRoom = host.Report?.MemoryRoom ?? 0,
             DiskRoom = host.Report?.DiskRoom ?? 0,
+            ChangesPast = host.ChangesPast,
         });
         foreach (var shard in set.Shards)
         {
@@ -47,8 +48,12 @@ internal sealed class HostLoads
     /// <summary>Whether a host may get a replica of a shard with a leader.</summary>
     public bool CanTake(ShardView shard, NodeId node, NodeId? leaving = null) =>
         _set[node] is { IsRemoved: false, Report.IsSteady: true } host && IsFit(shard, host) && HasRoom(shard, node)
-        && shard.Members.Members.Values.All(
+        && !WouldDiverge(shard, node) && shard.Members.Members.Values.All(
             member => member.Node == node || member.Node == leaving || member.Place != host.Entry.Address);
+
+    /// <summary>Whether a host's release changes the past, while that of the shard's leader does not.</summary>
+    public bool WouldDiverge(ShardView shard, NodeId host) =>
+        _loads[host].ChangesPast && shard.Leader is { } leader && !_loads[leader].ChangesPast;
 
     public bool HasRoom(ShardView shard, NodeId host) => HasCopy(shard, host) || shard.Lead is not { } lead
         || (lead.MemoryBytes <= _loads[host].MemoryRoom && lead.DiskBytes <= _loads[host].DiskRoom);
@@ -109,5 +114,7 @@ internal sealed class HostLoads
         public long MemoryRoom { get; set; }
 
         public long DiskRoom { get; set; }
+
+        public bool ChangesPast { get; init; }
     }
 }

@@ -225,6 +225,8 @@ internal sealed class PlacementPlan
             others.Find(IsStarting) is { } starting
                 ? new(shard.Index, $"{why}, and {starting.Node} has just started")
             : others.Count == 0 ? new(shard.Index, $"{why}, and there is no other host", otherwise)
+            : others.Find(host => _loads.WouldDiverge(shard, host.Node)) is { } edited
+                ? new(shard.Index, $"{why}, and the release on {edited.Node} has changed the past", otherwise)
             : others.Exists(host => HostLoads.IsFit(shard, host))
                 ? new(shard.Index, $"{why}, and no other host has room for it in memory and on its disk", otherwise)
             : new(shard.Index, $"{why}, and the other hosts have an older release, or keep a stopped copy", otherwise));

@@ -42,9 +42,10 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         var stage = link.IsDeleted && group.Stopped.IsCompleted ? NodeStage.Deleted
             : group.Stopped.Exception?.InnerException is { InnerException: ReplayRefusedException } ? NodeStage.Refused
             : link.IsReleased ? NodeStage.Reading       // an empty node is about to take its place
-            : group.Stopped.IsCompleted || link.IsSuspended ? NodeStage.Stopped
+            : group.Stopped.IsCompleted ? NodeStage.Stopped
+            : set.IsWaiting(shard) ? NodeStage.Waiting  // also after the restart of its actor, as for a repair
+            : link.IsSuspended ? NodeStage.Stopped
             : facts is not null ? NodeStage.Running
-            : set.IsWaiting(shard) ? NodeStage.Waiting
             : NodeStage.Reading;
         var known = facts is not null ? OwnReplica.Of(facts)
             : link.Recovered is { } log ? new(stage, log.Members, log.LastIndex, log.History)

@@ -68,6 +68,31 @@ public sealed class PlacedDisasterSpecs
     }
 
     [Fact]
+    public async Task A_replica_that_is_reset_gets_its_state_from_the_leader()
+    {
+        await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
+        await bank.Deposit(5);
+
+        await bank.Online(0, "reset", "n0", "--group", "bank-1");
+
+        await bank.Stop(1);
+        Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
+    }
+
+    [Fact]
+    public async Task A_drain_succeeds_if_its_host_stops_meanwhile()
+    {
+        await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);
+        var drain = bank.Online(0, "remove", "n3");
+        await Wait.Until("the drain has begun", () => bank.SetOf(0).Latest!.View[new("n3")].IsRemoved);
+
+        await bank.Stop(3);
+
+        await drain;
+        Assert.Empty(bank.SetOf(0).Latest!.View.HeldBy(new("n3")));
+    }
+
+    [Fact]
     public async Task A_host_without_any_replica_writes_the_scheduled_backups()
     {
         await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);

@@ -98,7 +98,8 @@ internal sealed class PlacedHosts : IAsyncDisposable
     public async Task<PlacedHosts> Found(params int[] hosts)
     {
         await Start(hosts);
-        await Wait.For("the order succeeds", () => Raft("bootstrap"), result => result.Code == 0);
+        // A refused order can be repeated, but one that has timed out after founding some shards cannot.
+        await Wait.For("the order succeeds", () => Raft("bootstrap", "--timeout", "4m"), result => result.Code == 0);
         await Settled();
         return this;
     }

@@ -69,6 +69,14 @@ public sealed class PlacementAdviceSpecs
     }
 
     [Fact]
+    public void Giving_up_a_host_says_if_no_other_can_take_its_replicas()
+    {
+        var set = new SetSketch("abc", "abc").Remove('c').Host('c', host => host with { Report = null });
+
+        Assert.EndsWith("there is no other host", DrainCheck.Outcome(set.View, Id('c')));
+    }
+
+    [Fact]
     public void A_removal_says_that_a_difference_comes_first()
     {
         var set = new SetSketch("abcd", "abc").Remove('c').Host('c', host => host with { Report = null })

@@ -65,6 +65,19 @@ public sealed class PlacementPlanSpecs
         Assert.StartsWith("Rebuilds bank-1 on b", Assert.Single(set.Steps));
     }
 
+    [Fact]
+    public void A_host_that_has_changed_the_past_gets_no_replica_unless_the_leaders_host_has_too()
+    {
+        var set = new SetSketch("abcd", "abc", "abd").Remove('c').Replicas('d', Changed);
+        Assert.Empty(set.Steps);
+        Assert.Contains("the release on d has changed the past", PlacementPlan.Of(set.View).Waits[^1].Reason);
+
+        Assert.StartsWith("Moves bank-1 from c to d", Assert.Single(set.Replicas('a', Changed).Steps));
+
+        static ReplicaReport Changed(ReplicaReport one) =>
+            one.Shard == 0 ? one : one with { Traits = one.Traits | ReplicaTraits.Differs | ReplicaTraits.ChangedPast };
+    }
+
     [Theory]
     [InlineData(ShardBytes / 2, false)]
     [InlineData(0, true)]
