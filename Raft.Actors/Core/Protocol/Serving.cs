@@ -81,6 +81,11 @@ internal readonly record struct Serving(Hindrances Hindrances)
     /// <summary>A node that has not read its disk yet.</summary>
     public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
 
+    /// <summary>Whether its state may lack much more than the last moment's writes.</summary>
+    public bool MayBeOutdated => Has(
+        Hindrances.NotReplayed | Hindrances.Incomplete | Hindrances.NoLeaderForLong | Hindrances.CutOff
+        | Hindrances.Removed | Hindrances.OtherDisk);
+
     /// <summary>Why an empty node objects to a founding, or which member does; otherwise null.</summary>
     public string? Doubt { get; init; }
 

@@ -253,7 +253,8 @@ public sealed class RaftClient : IDisposable
     /// <summary>A backup that names a group, or with null none.</summary>
     internal async Task<Backup> Backup(string? group, TimeSpan timeout, CancellationToken cancel)
     {
-        var nowMs = Time.GetUtcNow().ToUnixTimeMilliseconds();
+        // With the present time, a backup of old data would look like the newest one.
+        var nowMs = Link?.Serving.MayBeOutdated == true ? 0 : Time.GetUtcNow().ToUnixTimeMilliseconds();
         var taken = await Submit(GetBackup.Instance, timeout, cancel).ConfigureAwait(false);
         var record = taken.Snapshot with { Shards = Link?.Shard?.Count ?? 0, TakenMs = nowMs };
         return new Backup(record, taken.Image, group);

@@ -121,6 +121,11 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
         var caller = EtcdCalls.CallerOf(context);
         var node = calls.Admin(context);
         caller.KeepOpen().Hold(Demand.Admin);
+        if (await calls.Service.Status(caller.Cancel) is { } status && status.Serving.Has(Hindrances.NotReplayed)
+            && await calls.Service.CatchUp(calls.Timeout(context), caller.Cancel) is not null)
+            throw new RpcException(new(
+                StatusCode.FailedPrecondition,
+                $"{Serving.NotReplayed}. To keep all that it has, stop it and copy its data folder"));
         using var backup = await node.Backup(MaxBackupTime, caller.Cancel);
         await using var blocks = new SnapshotBlocks(responseStream);
         await backup.WriteTo(blocks, blocks.Begin, caller.Cancel);

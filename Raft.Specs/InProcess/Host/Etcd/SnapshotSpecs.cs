@@ -33,9 +33,20 @@ public sealed class SnapshotSpecs
         Assert.Equal(Image, image.ToArray());
     }
 
-    private static async Task<byte[]> Save()
+    [Fact]
+    public async Task Without_a_leader_only_a_node_that_has_applied_its_log_writes_one()
+    {
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => Save(Hindrances.NoLeader | Hindrances.NotReplayed));
+
+        Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);        // etcdctl does not retry this one
+        Assert.NotEmpty(await Save(Hindrances.NoLeader));
+    }
+
+    private static async Task<byte[]> Save(Hindrances? hindrances = null)
     {
         await using var node = await Start();
+        if (hindrances is not null)
+            (node.Node.Operations.Reported, node.Node.Operations.Behind) = (hindrances, "there is no leader");
         var members = Given.Voters(3);
         node.Node.Operations.Image = new LedgerSnapshot(
             new NodeBootstrapped("c", Given.Me, 1, members), 3, null,

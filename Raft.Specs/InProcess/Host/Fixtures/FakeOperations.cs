@@ -34,12 +34,12 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public bool IsCutOff { get; set; }
 
-    public bool IsRemoved { get; set; }
+    public Hindrances? Reported { get; set; }
 
     public bool HasLostDisk { get; set; }
 
     Serving Raft.Host.Store.IRunningNode.Serving => new(
-        (IsCutOff ? Hindrances.NoLeaderForLong : 0) | (IsRemoved ? Hindrances.Removed : 0)
+        (IsCutOff ? Hindrances.NoLeaderForLong : 0) | (Reported ?? 0)
         | (IsCutOff || status()?.Leader is null ? Hindrances.NoLeader : 0)
         | (HasLostDisk ? Hindrances.OtherDisk : 0));
 
@@ -59,7 +59,7 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
         if (Failure is { } failure)
             throw failure;
         await Task.Delay(Delay, cancel);
-        return IsRemoved ? status()! with { Hindrances = Hindrances.Removed } : status();
+        return Reported is { } given ? status()! with { Hindrances = given } : status();
     }
 
     /// <summary>How often the node caught up.</summary>
