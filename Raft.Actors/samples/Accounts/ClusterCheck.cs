@@ -7,7 +7,8 @@ namespace Accounts;
 
 /// <summary>
 /// Fails when this process sits in an Akka.Cluster of its own. The first seed node forms one if it reaches nobody at
-/// its start. Its Raft nodes rejoin the others later, but two clusters never merge, so only a restart cures it.
+/// its start. Its Raft nodes rejoin the others later, but two clusters never merge, so only a restart cures it. A
+/// process without a node is left alone in its cluster when all nodes restart together.
 /// </summary>
 public sealed class ClusterCheck : IHealthCheck
 {
@@ -22,12 +23,14 @@ public sealed class ClusterCheck : IHealthCheck
         var cluster = Cluster.Get(system);
         for (; !system.WhenTerminated.IsCompleted; await Task.Delay(Interval))
         {
+            var members = cluster.State.Members.Count(member => member.HasRole(role));
+            if (!cluster.SelfRoles.Contains(role))
+                Observe(system.Scheduler.MonotonicClock, isApart: members == 0 && !cluster.State.Members.IsEmpty);
             if (RaftGroups.Get(system).Find(group) is not { } node)
                 continue;
             try
             {
                 var status = await node.Client.Status(Interval);
-                var members = cluster.State.Members.Count(member => member.HasRole(role));
                 var voters = status.Configuration.Voters.Count;
                 Observe(system.Scheduler.MonotonicClock, hasLeader: status.Leader is not null, members, voters);
             }
@@ -42,15 +45,17 @@ public sealed class ClusterCheck : IHealthCheck
     /// A leader proves that most voters run, so a cluster without them is the wrong one. A process that has not joined
     /// any cluster is still trying, and needs no restart.
     /// </summary>
-    public void Observe(TimeSpan now, bool hasLeader, int members, int voters)
-    {
-        var isInMinority = members > 0 && members <= voters / 2;
-        _apartSince = hasLeader && isInMinority ? _apartSince ?? now : null;
-        _isApart = now - _apartSince >= Patience;
-    }
+    public void Observe(TimeSpan now, bool hasLeader, int members, int voters) =>
+        Observe(now, isApart: hasLeader && members > 0 && members <= voters / 2);
 
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(_isApart
-        ? HealthCheckResult.Unhealthy("most voters run outside this process's Akka.Cluster. Restart this process")
+        ? HealthCheckResult.Unhealthy("most voters are not in this process's Akka.Cluster. Restart this process")
         : HealthCheckResult.Healthy());
+
+    private void Observe(TimeSpan now, bool isApart)
+    {
+        _apartSince = isApart ? _apartSince ?? now : null;
+        _isApart = now - _apartSince >= Patience;
+    }
 }

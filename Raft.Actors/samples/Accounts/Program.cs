@@ -67,9 +67,10 @@ builder.Services.AddAkka("accounts", akka =>
         });
 });
 builder.Services.AddSingleton<Statement>().AddHostedService(all => all.GetRequiredService<Statement>());
-var checks = builder.Services.AddHealthChecks().AddRaftServing(Journal).AddRaftLeader(Journal);
+var checks = builder.Services.AddHealthChecks().AddRaftServing(Journal).AddRaftLeader(Journal)
+    .AddCheck("akka-cluster", clusterCheck, tags: ["live"]);
 if (hasDisk)
-    checks.AddRaftServing(lease.Group).AddCheck("akka-cluster", clusterCheck, tags: ["live"]);
+    checks.AddRaftServing(lease.Group);
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorToken>("token", null);
 builder.Services.AddAuthorizationBuilder()
     .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
