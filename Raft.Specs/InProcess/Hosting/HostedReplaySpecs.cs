@@ -53,6 +53,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
     {
         string folder = _folder;
         var report = await RaftReplay.Verify(folder, "cafe", () => new Cafe(price: 10));
+        Assert.True(report.Commands > 0);
         var same = await RaftReplay.Verify(_folder, "cafe", () => new Cafe.Successor(10));
 
         Assert.Equal((2, report), (same.Groups, same));

@@ -57,10 +57,11 @@ public sealed class PaymentSpecs : IDisposable
     }
 
     [Fact]
-    public void A_booking_that_has_expired_is_not_charged()
+    public void A_booking_that_has_expired_is_neither_charged_nor_sold()
     {
         Assert.Equal(Stage.Expired, StageAfter(seconds: 70));
         Assert.Equal(Stage.Expired, Send(new Pay("ana", "good", 10)));
+        Assert.False(_cluster.Wait(Office.TrySend(new Settle("ana", Stage.Sold))).IsCommitted);
         Assert.Empty(_keys);
     }
 

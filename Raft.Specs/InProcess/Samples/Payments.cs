@@ -28,13 +28,13 @@ public sealed class BoxOffice : RaftMachine<RaftMap<string, Booking>>
             StartTimer(book.Order, TimeSpan.FromMinutes(1), new Expire(book.Order));
             return Stage.Held;
         });
-        Command((Expire expire) => Move(expire.Order, Stage.Expired));
+        Command((Expire expire) => Move(expire.Order, from: [Stage.Held], Stage.Expired));
         Command((Pay pay) =>
         {
             var booking = State.GetValueOrDefault(pay.Order) ?? throw new CommandFailedException("no such order");
             if (booking.Stage != Stage.Held)
                 return booking.Stage;
-            Move(pay.Order, Stage.Paying);
+            Move(pay.Order, from: [Stage.Held], Stage.Paying);
             CancelTimer(pay.Order);
             Emit(new Charge(pay.Order, pay.CardToken, pay.Amount));
             return Stage.Paying;
@@ -46,7 +46,7 @@ public sealed class BoxOffice : RaftMachine<RaftMap<string, Booking>>
             var isPaid = await payments.Charge(key: charge.Order, charge.CardToken, charge.Amount, run.Cancel);
             return new Settle(charge.Order, isPaid ? Stage.Sold : Stage.Declined);
         });
-        Command((Settle settle) => Move(settle.Order, settle.Result));
+        Command((Settle settle) => Move(settle.Order, from: [Stage.Paying, Stage.InDoubt], settle.Result));
         OnGivenUp((Charge charge, RaftFailure _) => new Settle(charge.Order, Stage.InDoubt));
         Query((StageOf query) => State.GetValueOrDefault(query.Order)?.Stage);
     }
@@ -54,7 +54,10 @@ public sealed class BoxOffice : RaftMachine<RaftMap<string, Booking>>
     private int Free =>
         100 - State.Values.Where(one => one.Stage is not (Stage.Declined or Stage.Expired)).Sum(one => one.Seats);
 
-    private void Move(string order, Stage stage) => State = State.SetItem(order, State[order] with { Stage = stage });
+    private void Move(string order, Stage[] from, Stage to) =>
+        State = State.TryGetValue(order, out var booking) && from.Contains(booking.Stage)
+            ? State.SetItem(order, booking with { Stage = to })
+            : throw new CommandFailedException($"the order {order} cannot become {to}");
 }
 
 public interface IPayments

@@ -13,7 +13,8 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private const string InDevelopment = " In development, you can also delete the data folder.";
 
     private const string WayOut = " If no release starts on this data, start the right one with "
-        + "raft.replay.on-change = report, and reset this node (raft reset) while one with the right state leads.";
+        + "raft.replay.on-change = report (raft:replay:onChange in JSON), and reset this node (raft reset) while one "
+        + "with the right state leads.";
 
     private ReplayCheck? _check;                // until its result is known
     private ReplayWitness? _witness;
