@@ -103,6 +103,7 @@ public sealed partial class DeployedFilesSpecs : IDisposable
             await server.TryCreate(KubernetesPaths["Pod"], OfSample(sample, "recover.yaml"));
         }
 
+        await server.TryCreate(KubernetesPaths["Pod"], Kubernetes("recover.yaml"));
         foreach (var one in Kubernetes("restore.yaml").Split("\n---\n"))
             await server.TryCreate(KubernetesPaths[Kind().Match(one).Groups[1].Value], one);
     }
