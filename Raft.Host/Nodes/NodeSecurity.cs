@@ -35,7 +35,7 @@ internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerCertificates? 
         "raft.secret.file", "raft.secret.also-accept-file", TokenFile.Key,
         $"{HttpSection}.certificate", $"{HttpSection}.key", $"{HttpSection}.client-authority", $"{HttpSection}.revoked",
         $"{PeerSection}.certificate", $"{PeerSection}.key", $"{PeerSection}.authority", $"{PeerSection}.revoked",
-        "raft.host.audit.folder",
+        "raft.host.audit.folder", "raft.backup.folder",
     ];
 
     // Those of them that name a file with a secret.

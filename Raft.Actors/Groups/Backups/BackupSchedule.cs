@@ -20,6 +20,7 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     private TimeSpan? _servesSince;
     private Moment? _last, _writing;
     private Failure? _failure;
+    private long _roundsAble;
 
     /// <summary>The length of a round, in which the process asks the other members and then decides.</summary>
     public TimeSpan Round { get; } = TimeSpan.FromSeconds(Math.Min(5, every.TotalSeconds / 4));
@@ -37,6 +38,7 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     {
         _answers.Clear();
         _askedAt = now;
+        _roundsAble = CanWrite ? _roundsAble + 1 : 0;
     }
 
     /// <summary>Takes a member's answer. Its age counts from the question, so passing it on cannot lower it.</summary>
@@ -108,6 +110,9 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     private NodeId? WriterUnder(NodeId leader)
     {
         if (leader != self && !_answers.ContainsKey(leader))
+            return null;
+        // For a round the others may still act on the answer that this one cannot. The next shows what they did.
+        if (CanWrite && _roundsAble < 2 && _answers.Values.Any(report => report is not null))
             return null;
         var able = _answers.Where(answer => answer.Value?.CanWrite == true).Select(answer => answer.Key).ToList();
         if (CanWrite)

@@ -18,6 +18,7 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
+    private bool _isBesideData;
 
     private string Name => _set?.Name ?? group.Name;
 
@@ -34,11 +35,7 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
         if (_settings.Folder is not { } path)
             return Task.FromResult<DateTimeOffset?>(null);
         DurableFile.MakeFolder(path, isPrivate: false);
-        if (StoredNodes.Of(group.System.Settings.Config, group.Settings)?.Files
-            .Any(file => Disks.AreSame(file, path)) == true)
-            log.Warning(
-                "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
-                + "and can fill it. Set raft.backup.folder to another volume", Name, path);
+        WarnIfBesideData();
         var history = participants.History;
         return Task.FromResult(Folder.LastTime(
             group.Time.GetUtcNow(), record => (record.History?.Id, record.Snapshot.Configuration.Epoch) == history));
@@ -114,6 +111,7 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
         }
 
         file.Publish();
+        WarnIfBesideData();                     // its volume may have been unmounted
         try
         {
             Folder.Trim(path);
@@ -124,6 +122,18 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
         }
 
         return path;
+    }
+
+    private void WarnIfBesideData()
+    {
+        var hasWarned = _isBesideData;
+        _isBesideData = _settings.Folder is { } path && StoredNodes.Of(group.System.Settings.Config, group.Settings)
+            ?.Files.Any(file => Disks.AreSame(file, path)) == true;
+        if (_isBesideData && !hasWarned)
+            log.Warning(
+                "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
+                + "and can fill it. Set raft.backup.folder to another volume, and check that it is mounted", Name,
+                _settings.Folder);
     }
 
     private static void Verify(Stream file)

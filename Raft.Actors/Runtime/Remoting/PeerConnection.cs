@@ -71,7 +71,7 @@ internal sealed class PeerConnection : AssociationHandle
         return true;
     }
 
-    /// <summary>Sends a frame that is in pieces. Returns false if it is too long, or the connection is closed.</summary>
+    /// <summary>Sends a frame in pieces. Returns false if it is too long, or the connection is closed.</summary>
     public bool Write(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int length) =>
         length <= _settings.FrameBytes - LengthBytes && Enqueue(pieces, length);
 

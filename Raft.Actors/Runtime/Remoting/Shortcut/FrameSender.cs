@@ -40,7 +40,7 @@ internal sealed class FrameSender(ExtendedActorSystem system) : IExtension
             to.Tell(message, sender);
     }
 
-    /// <summary>Returns false if the message is left to Akka.Remote, which also reports what is wrong with it.</summary>
+    /// <summary>Returns false if the message is left to Akka.Remote, which reports what is wrong with it.</summary>
     public bool TrySend(IActorRef to, object message, IActorRef sender)
     {
         if (sender is not ActorRefWithCell || !_connections.TryGetValue(to.Path.Address, out var connection))

@@ -41,6 +41,16 @@ public sealed class NodeConfigSpecs : IDisposable
     }
 
     [Fact]
+    public void The_folder_for_backups_is_relative_to_its_file()
+    {
+        Write("node.conf", Node() + "raft.backup { every = 1h, folder = backups }");
+
+        var plan = NodePlan.MakeOffline([FileAt("node.conf")], [], FileAt("data"));
+
+        Assert.Equal(FileAt("backups"), Path.GetFullPath(plan.Config.GetString("raft.backup.folder")));
+    }
+
+    [Fact]
     public async Task A_valid_file_is_accepted_and_changes_nothing()
     {
         var check = await Check();

@@ -49,6 +49,29 @@ public sealed class BackupScheduleSpecs
     }
 
     [Fact]
+    public void Members_that_start_together_write_one_backup() => Assert.All(Seeds, seed =>
+    {
+        var random = new Random(seed);
+        var hosts = "abc".Select(name => new NodeId($"{name}")).ToDictionary(
+            name => name, name => (Schedule: new BackupSchedule(name, Seconds(Every)), AbleAt: random.Next(5, 25)));
+        var begun = 0;
+
+        for (var now = 0; now < Every; now++)
+        {
+            foreach (var (name, (own, ableAt)) in hosts.Where(host => (now - host.Value.AbleAt) % Round == 0))
+            {
+                own.CanWrite = now >= ableAt;
+                begun += own.CanWrite && own.TryBegin(Seconds(now), 1, leader: new("c")) ? 1 : 0;
+                own.BeginRound(Seconds(now));
+                foreach (var (other, (theirs, _)) in hosts.Where(host => host.Key != name))
+                    own.Hear(other, theirs.Report(Seconds(now)));
+            }
+        }
+
+        Assert.Equal(1, begun);
+    });
+
+    [Fact]
     public void The_pauses_after_failures_grow_up_to_the_interval()
     {
         var schedule = new BackupSchedule(new("a"), Seconds(Every));
