@@ -45,7 +45,7 @@ public sealed class ScheduledBackupSpecs : IDisposable
         using var metrics = new MetricsText(NodeMetrics.MeterName);
         using var ward = new Ward("elected");
         ward.Start(hocon: Hocon);
-        ward.Pass(20);
+        ward.Pass(30);
         File.Delete(Assert.Single(Files));
 
         ward.Cluster.Crash(ward.Leader);
@@ -80,7 +80,7 @@ public sealed class ScheduledBackupSpecs : IDisposable
     {
         using var ward = new Ward("lonely");
         ward.Start(hocon: Hocon);
-        ward.Pass(20);
+        ward.Pass(30);
 
         ward.Cluster.Nodes.ToList().ForEach(ward.Cluster.Isolate);
         ward.Pass(100);

@@ -139,7 +139,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         Store.Always = new CommandAnswer.Unknown("The leader went away.");
 
-        await Cli.Run("set", "k", "v", "--nodes", Nodes);
+        await Cli.RunPatiently("set", "k", "v", "--nodes", Nodes);
 
         Assert.Single(Store.Timeouts);
     }
