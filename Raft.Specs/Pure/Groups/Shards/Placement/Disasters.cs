@@ -20,6 +20,9 @@ internal sealed class Disasters(PlacedWorld world, PlacedChecks checks, PlacedOp
         var survivors = checks.Shards.Select(shard => (shard, SurvivorsOf(shard, lost)))
             .Where(one => one.Item2.Count < 2).ToDictionary();
         lost.ForEach(host => host.Shutdown());
+        // New hosts can only join an Akka.Cluster that still has a member, even if that is a seed that restarted alone.
+        if (world.Running.ToList() is [var last])
+            last.Cluster = 0;
         life.Provide(PlacedWorld.Replicas + 1);
         world.Run(ClusterLife.LongOutage);
         foreach (var shard in survivors.Keys.Where(shard => survivors[shard].Count == 0))
