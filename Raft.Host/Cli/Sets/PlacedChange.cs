@@ -25,8 +25,8 @@ internal static class PlacedChange
             await Task.Delay(Pause, cancel);
             var now = await set.Placement(client, cancel);
             var host = now?.Hosts.FirstOrDefault(one => one.Node == node);
-            // A host that falls silent during its drain counts as given up, and its replicas move all the same.
-            if (host is { State: PlacedHostBody.Drained } or { State: PlacedHostBody.GivenUp, Replicas: 0 })
+            // A host that falls silent counts as given up. Its replicas still move, and then it is no longer listed.
+            if (now is not null && host?.State is null or PlacedHostBody.Drained)
                 return await set.ChangeHost(client, node, null, cancel);
             if (host?.State is PlacedHostBody.Draining or PlacedHostBody.GivenUp && now!.State != PlacementBody.Blocked)
                 stuck.Reset();

@@ -54,6 +54,7 @@ internal static class PlacementMutants
             "set.IsFounded ? _gate", "_record.IsPlaced ? _gate"),
         new("a host trusts an earlier folder", nameof(StartGate), "OwesNothing(set.Settings.Node, shard)", "true"),
         new("a replica on another disk counts", nameof(StartGate), "&& !replica.Has(ReplicaTraits.OtherDisk)", ""),
+        new("a replaced host is ready at once", nameof(StartGate), "&& !own.IsUnjoined", "&& own.IsUnjoined"),
         new("held effects make a drill", nameof(PlacementHost), "_record.IsAlone &&", ""),
         new("a restore with --alone makes a drill", nameof(PlacementHost), "&& settings.HoldsEffects", ""),
         new("an old majority starts before it has heard the others", nameof(PlacementHost),

@@ -4,9 +4,9 @@ namespace Raft.Actors.Placement;
 
 /// <summary>
 /// Keeps a starting host unready until the replicas that were lost with a disk are rebuilt. It can serve every key
-/// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. An empty host waits for
-/// all shards, because it may replace one of another name. Any other waits only for those that it should have. Its
-/// folder may be an earlier one, so only the report of a shard's leader shows which those are.
+/// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. A host that brings no
+/// replica that counts is as good as empty, and waits for all shards, because it may replace one of another name. Any
+/// other waits only for those that it should have. Its folder may be an earlier one, so only a shard's leader can tell.
 /// </summary>
 /// <param name="shards">The number of shards.</param>
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
@@ -18,16 +18,20 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
     /// <inheritdoc cref="PlacementStored.AwaitsRebuild"/>
     public bool AwaitsRebuild => _wasEmpty == true && _passed.Count < shards;
 
-    /// <summary>The shards that the host still waits for. One that has passed never counts again.</summary>
+    /// <summary>The shards that the host still waits for. After all have passed, it waits no more.</summary>
     /// <param name="set">The set, once it is founded.</param>
     /// <param name="own">The host's nodes.</param>
     public List<int> Awaited(SetView set, HostFacts own)
     {
         if (_passed.Count == shards)
             return [];
-        _wasEmpty ??= own.Replicas.Any(one => one.LastIndex > 0) ? false
-            : own.Replicas.Any(one => one.Stage == NodeStage.Reading) ? null
-            : true;
+        if (_wasEmpty != true && set.Shards.All(one => BringsNothing(set.Settings.Node, one, own.Replicas[one.Index])))
+        {
+            _wasEmpty = true;
+            _passed.Clear();
+        }
+
+        _wasEmpty ??= own.Replicas.Any(one => one.LastIndex > 0) ? false : null;
         if (_wasEmpty is not { } wasEmpty)
             return [.. Enumerable.Range(0, shards)];
         foreach (var shard in set.Shards.Where(one => wasEmpty || own.Replicas[one.Index].Stage != NodeStage.Reading))
@@ -43,7 +47,15 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
 
     private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) =>
         shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)
-            || shard.Replicas.GetValueOrDefault(self)?.Has(ReplicaTraits.OtherDisk) == true);
+            || IsOnOtherDisk(self, shard));
+
+    /// <summary>A restored or recovered replica counts, although the record still has the earlier members.</summary>
+    private static bool BringsNothing(NodeId self, ShardView shard, OwnReplica own) => own.LastIndex == 0
+        ? own.Stage != NodeStage.Reading
+        : IsOnOtherDisk(self, shard) || (shard.Entry is not null && !shard.Members.IsMember(self) && !own.IsUnjoined);
+
+    private static bool IsOnOtherDisk(NodeId host, ShardView shard) =>
+        shard.Replicas.GetValueOrDefault(host)?.Has(ReplicaTraits.OtherDisk) == true;
 
     private static bool OwesNothing(NodeId self, ShardView shard) =>
         shard.Lead is not null && (!shard.NextVoters.Contains(self) || Counts(self, shard));

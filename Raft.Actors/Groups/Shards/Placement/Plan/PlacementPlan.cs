@@ -224,6 +224,9 @@ internal sealed class PlacementPlan
         _waits.Add(
             others.Find(IsStarting) is { } starting
                 ? new(shard.Index, $"{why}, and {starting.Node} has just started")
+            : others.Count == 0 && _set.Hosts.FirstOrDefault(host => host.IsLive && !shard.Members.IsVoter(host.Node))
+                is { } removed
+                ? new(shard.Index, $"{why}, and {removed.Node} stays removed until raft add takes it back", otherwise)
             : others.Count == 0 ? new(shard.Index, $"{why}, and there is no other host", otherwise)
             : others.Find(host => _loads.WouldDiverge(shard, host.Node)) is { } edited
                 ? new(shard.Index, $"{why}, and the release on {edited.Node} has changed the past", otherwise)

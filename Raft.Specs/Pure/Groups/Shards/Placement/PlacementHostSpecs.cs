@@ -134,6 +134,19 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void A_host_whose_replicas_have_all_been_replaced_waits_like_an_empty_one()
+    {
+        var own = new HostFacts([new(NodeStage.Running, MembersOf("bac"), 9, History)], [], default, null, 0, 0);
+        var set = new SetSketch("abcd", "bcd").Remove('a');
+        Assert.Empty(new StartGate(1).Awaited(set.View, own));
+
+        set.Remove('d').Host('d', host => host with { Report = null });
+
+        Assert.Equal([0], new StartGate(1).Awaited(set.View, own));
+        Assert.Contains("a stays removed until raft add", Assert.Single(PlacementPlan.Of(set.View).Waits).Reason);
+    }
+
+    [Fact]
     public void A_replica_that_has_moved_is_released_after_a_while_and_only_when_that_is_stored()
     {
         var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
