@@ -13,6 +13,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
 {
     private const int MaxAttempts = 3;
     private const int BufferBytes = 128 * 1024;
+    private const string Latest = "?consistency=linearizable";
 
     /// <summary>Writes the backup of one node to a file. After a broken transfer it begins again.</summary>
     /// <param name="consistency">
@@ -31,10 +32,11 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             var members = await cluster.Get("/v1/members" + consistency, cancel);
             if (members is not { Ok: true, From: { } node })
                 return members;
-            // An application takes the backup in whichever process gets the request, so that one must catch up.
-            var answer = cluster.IsEmbedded
-                ? await Download(node, EmbeddedGroup.Above(node.Address), consistency, target, cancel)
-                : await Download(node, node.Address, "", target, cancel);
+            // Behind a load balancer another process may get the next request, so that one must catch up too.
+            var address = cluster.IsEmbedded ? EmbeddedGroup.Above(node.Address) : node.Address;
+            var answer = await Download(node, address, consistency is "" ? Latest : consistency, target, cancel);
+            if (answer.Status == HttpStatusCode.BadRequest && !cluster.IsEmbedded)
+                answer = await Download(node, address, "", target, cancel);     // versions before 0.1.0 take no query
             if (answer.Status != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
                 return answer with { From = answer.From ?? node };
         }

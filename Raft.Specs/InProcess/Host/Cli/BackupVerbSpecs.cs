@@ -42,6 +42,18 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
+    public async Task The_download_catches_up_by_itself_because_a_load_balancer_may_choose_another_node()
+    {
+        HoldsUpTo(42);
+        await Get("/v1/members");
+        var ofTheFirstRequest = Operations.CatchUps;
+
+        Assert.Equal(0, (await Backup(Path.Combine(_folder, "b.raft"))).Code);
+
+        Assert.Equal((2 * ofTheFirstRequest) + 1, Operations.CatchUps);
+    }
+
+    [Fact]
     public async Task A_backup_that_cannot_be_stored_leaves_no_part_of_it()
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
