@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
+using Raft.Actors.Placement;
 using Raft.Specs.Host;
 
 namespace Raft.Specs.Embedding.Admin;
@@ -72,11 +73,14 @@ public sealed class PlacedDisasterSpecs
     {
         await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
         await bank.Deposit(5);
+        var shard = bank.SetOf(0).Latest!.View.Shards[0];
+        string?[] leaders = [shard.Leader?.Value, LeaderPlan.PreferredOf(shard)?.Value];
+        var follower = bank.Running.First(host => !leaders.Contains($"n{host}"));
 
-        await bank.Online(0, "reset", "n0", "--group", "bank-1");
+        await bank.Online(0, "reset", $"n{follower}", "--group", "bank-1");
 
-        await bank.Stop(1);
-        Assert.All(await bank.Balances(), balance => Assert.Equal(5, balance));
+        await bank.Stop((follower + 1) % 3);
+        Assert.All(await bank.Balances(follower), balance => Assert.Equal(5, balance));
     }
 
     [Fact]
@@ -89,6 +93,7 @@ public sealed class PlacedDisasterSpecs
         await bank.Stop(3);
 
         await drain;
+        await bank.Settled();
         Assert.Empty(bank.SetOf(0).Latest!.View.HeldBy(new("n3")));
     }
 
