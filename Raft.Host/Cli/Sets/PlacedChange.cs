@@ -19,7 +19,7 @@ internal static class PlacedChange
         CancellationToken cancel)
     {
         var answer = await set.ChangeHost(client, node, wanted, cancel);
-        var (shown, stuck) = ("", new System.Diagnostics.Stopwatch());
+        var (shown, left, stuck) = ("", int.MaxValue, new System.Diagnostics.Stopwatch());
         while (answer.Status == HttpStatusCode.Accepted)
         {
             await Task.Delay(Pause, cancel);
@@ -28,13 +28,16 @@ internal static class PlacedChange
             // A host that falls silent counts as given up. Its replicas still move, and then it is no longer listed.
             if (now is not null && host?.State is null or PlacedHostBody.Drained)
                 return await set.ChangeHost(client, node, null, cancel);
-            if (host?.State is PlacedHostBody.Draining or PlacedHostBody.GivenUp && now!.State != PlacementBody.Blocked)
+            var hasMoved = host?.Replicas < left;
+            left = host?.Replicas ?? left;
+            if (hasMoved || (host is { State: PlacedHostBody.Draining } && now!.State != PlacementBody.Blocked))
                 stuck.Reset();
             else
                 stuck.Start();
             var progress = now is null
                 ? "no host responds"
-                : $"{node} has {host?.Replicas ?? 0} replicas. {now.Summary}";
+                : $"{node} has {left} replicas{(host?.State is PlacedHostBody.GivenUp ? ", and is silent" : "")}. "
+                    + now.Summary;
             if (stuck.Elapsed > Patience)
                 return HttpAnswer.Unknown($"the drain is not complete, and raft status says more: {progress}");
             if (progress != shown)

@@ -6,7 +6,8 @@ namespace Raft.Actors.Placement;
 /// Keeps a starting host unready until the replicas that were lost with a disk are rebuilt. It can serve every key
 /// without them, but a rollout takes <c>ready</c> as the permission to replace the next host. A host that brings no
 /// replica that counts is as good as empty, and waits for all shards, because it may replace one of another name. Any
-/// other waits only for those that it should have. Its folder may be an earlier one, so only a shard's leader can tell.
+/// other waits only for those that it should have, or whose replica another has taken over. Its folder may be an
+/// earlier one, so only a shard's leader can tell.
 /// </summary>
 /// <param name="shards">The number of shards.</param>
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
@@ -45,14 +46,15 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
         return [.. _awaited.Except(_passed).Order()];
     }
 
-    private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) =>
-        shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)
-            || IsOnOtherDisk(self, shard));
+    private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) => IsReplaced(self, shard, own)
+        || (shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)));
+
+    private static bool BringsNothing(NodeId self, ShardView shard, OwnReplica own) =>
+        own is { LastIndex: 0, Stage: not NodeStage.Reading } || IsReplaced(self, shard, own);
 
     /// <summary>A restored or recovered replica counts, although the record still has the earlier members.</summary>
-    private static bool BringsNothing(NodeId self, ShardView shard, OwnReplica own) => own.LastIndex == 0
-        ? own.Stage != NodeStage.Reading
-        : IsOnOtherDisk(self, shard) || (shard.Entry is not null && !shard.Members.IsMember(self) && !own.IsUnjoined);
+    private static bool IsReplaced(NodeId self, ShardView shard, OwnReplica own) => own.LastIndex > 0
+        && (IsOnOtherDisk(self, shard) || (shard.Entry?.Members.IsMember(self) == false && !own.IsUnjoined));
 
     private static bool IsOnOtherDisk(NodeId host, ShardView shard) =>
         shard.Replicas.GetValueOrDefault(host)?.Has(ReplicaTraits.OtherDisk) == true;

@@ -147,6 +147,15 @@ public sealed class PlacementHostSpecs
     }
 
     [Fact]
+    public void A_host_that_returns_during_its_replacement_waits_for_the_shards_that_have_moved()
+    {
+        var set = new SetSketch("abcd", "bca", "bcd").Host('d', host => host with { Report = null });
+        var earlier = new OwnReplica(NodeStage.Running, MembersOf("bca"), 9, History);
+
+        Assert.Equal([1], new StartGate(2).Awaited(set.View, new([earlier, earlier], [], default, null, 0, 0)));
+    }
+
+    [Fact]
     public void A_replica_that_has_moved_is_released_after_a_while_and_only_when_that_is_stored()
     {
         var (set, host) = Start(new SetSketch("abcd", "abc"), 'd');
