@@ -73,21 +73,17 @@ internal sealed class FrameReceiver(ExtendedActorSystem system)
 
     private IActorRef? Add(string text)
     {
-        // The system has no address until Akka.Remote has started.
-        if (Parse(text) is not { } path || path.Address.Protocol != system.Provider.DefaultAddress?.Protocol)
-            return null;
-        if (Interlocked.Increment(ref _added) % MostPaths == 0)
-            _paths.Clear();
-        var actor = system.Provider.ResolveActorRef(path);
-        _paths[text] = (path, actor is IActorRefScope { IsLocal: false } ? actor : null);
-        return actor;
-    }
-
-    private static ActorPath? Parse(string text)
-    {
         try
         {
-            return ActorPath.TryParse(text, out var path) ? path : null;
+            // The system has no address until Akka.Remote has started.
+            if (!ActorPath.TryParse(text, out var path) || path.Elements.Any(name => name.Contains('#'))
+                || path.Address.Protocol != system.Provider.DefaultAddress?.Protocol)
+                return null;
+            if (Interlocked.Increment(ref _added) % MostPaths == 0)
+                _paths.Clear();
+            var actor = system.Provider.ResolveActorRef(path);
+            _paths[text] = (path, actor is IActorRefScope { IsLocal: false } ? actor : null);
+            return actor;
         }
         catch (Exception wrong) when (wrong is FormatException or ArgumentException or IndexOutOfRangeException)
         {

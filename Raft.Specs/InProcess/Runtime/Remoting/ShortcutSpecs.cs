@@ -127,14 +127,15 @@ public sealed class ShortcutSpecs
         Assert.True(frames.TryDeliver(new(good)));
         await arrived.Next("for the sound message");
 
-        var random = new Random(1);
-        for (var round = 0; round < 5000; round++)
+        // The port and the uid differ in each run, so only trying every change gives the same result each time.
+        for (var change = 0; change < good.Length * 256; change++)
         {
-            var bad = good[..(good.Length - (round % 10 == 0 ? random.Next(60) : 0))];
-            bad[random.Next(bad.Length)] ^= (byte)random.Next(1, 256);
+            var (at, bits) = Math.DivRem(change, 256);
+            var bad = good.ToArray();
+            bad[at] ^= (byte)bits;
 
-            if (frames.TryDeliver(new(bad)))
-                Assert.Equal(plain, RaftCodec.Encode(await arrived.Next($"in round {round}")));
+            if (frames.TryDeliver(new(bits == 0 ? bad[..at] : bad)))
+                Assert.Equal(plain, RaftCodec.Encode(await arrived.Next($"with {bits} at byte {at}")));
         }
     }
 
