@@ -27,7 +27,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>The groups and the load of the node's process.</summary>
     public Crowd Crowd { get; set; }
 
-    public SimulatedDisk Disk { get; } = new();
+    public SimulatedDisk Disk { get; private set; } = new();
 
     public SimulatedClock Clock { get; } = new();
 
@@ -153,6 +153,9 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         Disk.Wipe();
         Disks++;
     }
+
+    /// <summary>Gives the node another disk, and leaves its present one as it is. Only while it is down.</summary>
+    public void Mount(SimulatedDisk disk) => (Disk, Disks) = (disk, Disks + 1);
 
     /// <summary>The node handles nothing, but its clock continues.</summary>
     public void Pause() => IsPaused = IsUp;

@@ -18,12 +18,12 @@ internal static class DrainCheck
         foreach (var shard in held.Where(shard => shard.NextVoters.Count <= replicas))
         {
             var target = others.Where(one => !shard.NextVoters.Contains(one.Node) && HostLoads.MayBeFit(shard, one)
-                    && loads.HasRoom(shard, one.Node))
+                    && loads.HasRoom(shard, one.Node) && !loads.WouldDiverge(shard, one.Node))
                 .MinBy(one => (loads.ZoneMates(shard.NextVoters, one.Node, host), loads.CountOf(one.Node)));
             if (target is null)
                 return $"No other host can take {set.NameOf(shard)} together with the other shards of {host}. A host "
-                    + "needs room in its memory and on its disk, and a release that can apply the shard's log. Start "
-                    + "another host first.";
+                    + "needs room in its memory and on its disk, and a release that can apply the shard's log and "
+                    + "has not changed the past. Start another host first.";
             loads.Book(shard, host, target.Node);
         }
 

@@ -12,7 +12,9 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
     public static readonly TimeSpan LongOutage = (2 * PlacedWorld.DeadServer) + Site.Ms(1000);
 
     public IReadOnlyList<Action> Episodes =>
-        [Grow, GrowWithAFullHost, Drain, KillForGood, LoseDisk, LoseZone, Deploy, RefuseRelease, Split, Pause];
+    [
+        Grow, GrowWithAFullHost, Drain, KillForGood, LoseDisk, LoseZone, Deploy, RefuseRelease, Split, Pause, RollBack,
+    ];
 
     public void Settle() => world.Await("the set to settle", checks.WhyUnsettled);
 
@@ -112,22 +114,45 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
             world.Run(world.UpTo(3000));
             host.Boot();
             if (world.Happens(0.5))
-                AwaitReady(host);
+                AwaitReady(host, checks.Shards);
         });
         world.Run(world.UpTo(4000));
     }
 
-    /// <summary>A rollout replaces the next machine as soon as this one is ready.</summary>
-    private void AwaitReady(PlacedProcess host)
+    /// <summary>A rollout replaces a machine by an empty one of the same or another name, and is undone.</summary>
+    private void RollBack() => Calmly(() =>
     {
-        world.Await(
-            $"{host.Id} to be ready",
-            () => host.Latest is { View.IsFounded: true, NotRebuilt: [] } ? null : "it waits");
-        foreach (var shard in checks.Shards)
+        Settle();
+        var host = world.Pick(checks.Usable);
+        var held = checks.Shards.Where(shard => checks.MembersOf(shard).IsVoter(host.Id)).ToList();
+        var remount = host.Unmount();
+        var next = world.Happens(0.5) ? host : Spares().Except(checks.Removed).FirstOrDefault(host);
+        next.Boot();
+        if (next != host)
+            command.SetRemoved(host, true);
+        world.Run(world.UpTo(5000));
+        next.Retire();
+        remount();
+        host.Boot();
+        if (next != host)
         {
-            if (world.Running.Count(one => one.Replicas[shard].HasData) < PlacedWorld.Replicas)
-                throw new CheckFailed($"{host.Id} is ready before shard {shard + 1} is rebuilt");
+            command.SetRemoved(host, false);
+            command.SetRemoved(next, true);
         }
+
+        AwaitReady(host, held);
+    });
+
+    /// <summary>A rollout replaces the next machine as soon as this one is ready.</summary>
+    private void AwaitReady(PlacedProcess host, IEnumerable<int> shards)
+    {
+        world.Await($"{host.Id} to be ready", () =>
+            host.Latest is { View.IsFounded: true, NotRebuilt: [] } && checks.Shards.All(Serves) ? null : "it waits");
+        foreach (var shard in shards.Where(shard => checks.CopiesOf(shard) < PlacedWorld.Replicas))
+            throw new CheckFailed($"{host.Id} is ready before shard {shard + 1} is rebuilt");
+
+        bool Serves(int shard) => host.SightOf(shard).IsElsewhere
+            || host.Replicas[shard].Server is { IsRunning: true, Status.Serving.IsReady: true };
     }
 
     private void LoseZone() => Calmly(() =>

@@ -22,6 +22,17 @@ internal sealed class PlacedChecks(PlacedWorld world)
 
     public int CountOf(PlacedProcess host) => Shards.Count(shard => MembersOf(shard).IsVoter(host.Id));
 
+    /// <summary>The voters of a shard that run, with the disks that its latest members name.</summary>
+    public int CopiesOf(int shard)
+    {
+        var ledgers = world.Running.Where(host => host.Replicas[shard].HasData)
+            .ToDictionary(host => host.Id, host => host.Replicas[shard].Server.Node.Disk.ReadLedger());
+        var members = (world.Writes.LeaderOf(shard)?.Ledger
+            ?? ledgers.Values.MaxBy(one => (one.Log.LastTerm, one.Log.LastIndex))!).Configuration;
+        return ledgers.Count(one => members.IsVoter(one.Key)
+            && members.Members[one.Key].Incarnation == one.Value.Bootstrap!.Incarnation);
+    }
+
     /// <summary>Each member of each shard with its disk. It changes whenever data moves.</summary>
     public string Disks() => string.Join(", ", Shards.Select(shard =>
         string.Join(' ', MembersOf(shard).Members.Values.Select(one => $"{one.Node}/{one.Incarnation % 1000}"))));

@@ -114,6 +114,21 @@ internal sealed class PlacedProcess
             replica.Wipe();
     }
 
+    /// <summary>Ends the process, and gives it an empty folder. The result brings the present one back.</summary>
+    public Action Unmount()
+    {
+        Shutdown();
+        var (stored, mounts) = (_stored, Replicas.Select(replica => replica.Unmount()).ToList());
+        Wipe();
+        return () =>
+        {
+            Wipe();
+            _world.Say($"{Id} gets its earlier folder");
+            _stored = stored;
+            mounts.ForEach(mount => mount());
+        };
+    }
+
     /// <summary>The machine is gone for good, with its disk.</summary>
     public void Retire()
     {

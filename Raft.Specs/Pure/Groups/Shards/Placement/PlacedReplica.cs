@@ -40,6 +40,18 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         _hasTombstone = false;
     }
 
+    /// <inheritdoc cref="PlacedProcess.Unmount"/>
+    public Action Unmount()
+    {
+        var (disk, hasTombstone) = (server.Node.Disk, _hasTombstone);
+        server.Node.Mount(new());
+        return () =>
+        {
+            server.Node.Mount(disk);
+            _hasTombstone = hasTombstone;
+        };
+    }
+
     public void Admit()
     {
         _idle = _idle with { Stage = NodeStage.Reading };

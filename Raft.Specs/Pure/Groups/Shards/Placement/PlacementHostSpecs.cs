@@ -95,9 +95,9 @@ public sealed class PlacementHostSpecs
     [Fact]
     public void A_host_that_has_started_empty_still_waits_after_a_crash_with_its_first_replicas()
     {
-        var (set, host) = Start(new SetSketch("abcde", "abe"), 'd');
+        var (set, host) = Start(new SetSketch("abcde", "ade"), 'd');
         var stored = Rounds(1, set, host, new(NodeStage.Running, ClusterConfiguration.Empty))[0].Unsaved;
-        var withData = new OwnReplica(NodeStage.Running, MembersOf("abe"), 9, History);
+        var withData = new OwnReplica(NodeStage.Running, MembersOf("ade"), 9, History);
 
         host = new(set.SettingsOf('d'), stored, 1, TimeSpan.Zero);
 

@@ -71,6 +71,7 @@ public sealed class PlacementPlanSpecs
         var set = new SetSketch("abcd", "abc", "abd").Remove('c').Replicas('d', Changed);
         Assert.Empty(set.Steps);
         Assert.Contains("the release on d has changed the past", PlacementPlan.Of(set.View).Waits[^1].Reason);
+        Assert.Contains("No other host can take bank-1", DrainCheck.Refusal(set.View, Id('c')));
 
         Assert.StartsWith("Moves bank-1 from c to d", Assert.Single(set.Replicas('a', Changed).Steps));
 
