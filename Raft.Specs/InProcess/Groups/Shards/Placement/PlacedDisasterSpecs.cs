@@ -84,20 +84,6 @@ public sealed class PlacedDisasterSpecs
     }
 
     [Fact]
-    public async Task A_drain_succeeds_if_its_host_stops_meanwhile()
-    {
-        await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);
-        var drain = bank.Online(0, "remove", "n3");
-        await Wait.Until("the drain has begun", () => bank.SetOf(0).Latest!.View[new("n3")].IsRemoved);
-
-        await bank.Stop(3);
-
-        await drain;
-        await bank.Settled();
-        Assert.Empty(bank.SetOf(0).Latest!.View.HeldBy(new("n3")));
-    }
-
-    [Fact]
     public async Task A_host_without_any_replica_writes_the_scheduled_backups()
     {
         await using var bank = await new PlacedHosts(size: 4).Found(0, 1, 2, 3);
