@@ -15,6 +15,9 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
     private const int BufferBytes = 128 * 1024;
     private const string Latest = "?consistency=linearizable";
 
+    /// <summary>The refusal of the versions before 0.1.0, whose download cannot catch up.</summary>
+    private const string TakesNoConsistency = "There is no parameter 'consistency' here.";
+
     /// <summary>Writes the backup of one node to a file. After a broken transfer it begins again.</summary>
     /// <param name="consistency">
     /// The query of a read. Without <c>consistency=stale</c> the backup has everything that was committed before, so
@@ -35,8 +38,8 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             // Behind a load balancer another process may get the next request, so that one must catch up too.
             var address = cluster.IsEmbedded ? EmbeddedGroup.Above(node.Address) : node.Address;
             var answer = await Download(node, address, consistency is "" ? Latest : consistency, target, cancel);
-            if (answer.Status == HttpStatusCode.BadRequest && !cluster.IsEmbedded)
-                answer = await Download(node, address, "", target, cancel);     // versions before 0.1.0 take no query
+            if (answer.Problem.Detail == TakesNoConsistency)
+                answer = await Download(node, address, "", target, cancel);
             if (answer.Status != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
                 return answer with { From = answer.From ?? node };
         }

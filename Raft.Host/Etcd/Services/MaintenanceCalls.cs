@@ -121,7 +121,7 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
         var caller = EtcdCalls.CallerOf(context);
         var node = calls.Admin(context);
         caller.KeepOpen().Hold(Demand.Admin);
-        if (await calls.Service.Status(caller.Cancel) is { } status && status.Serving.Has(Hindrances.NotReplayed)
+        if ((await calls.Service.Status(caller.Cancel))?.Serving.Has(Hindrances.NotReplayed) != false
             && await calls.Service.CatchUp(calls.Timeout(context), caller.Cancel) is not null)
             throw new RpcException(new(
                 StatusCode.FailedPrecondition,

@@ -53,6 +53,24 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal((2 * ofTheFirstRequest) + 1, Operations.CatchUps);
     }
 
+    [Theory]
+    [InlineData("There is no parameter 'consistency' here.", true)]
+    [InlineData("The request is blocked.", false)]
+    public async Task Only_a_version_that_cannot_catch_up_is_asked_without_that(string refusal, bool isSaved)
+    {
+        HoldsUpTo(42);
+        var file = Path.Combine(_folder, "b.raft");
+        var problem = $$"""{"title":"No","status":400,"detail":"{{refusal}}"}""";
+        await using var old = await SpecProxy.Start((proxy, context) =>
+            context.Request.Path == "/v1/backup" && context.Request.Query.ContainsKey("consistency")
+                ? SpecProxy.Answer(context, 400, "application/problem+json", problem)
+                : proxy.Forward(context, Client.BaseAddress!));
+
+        var result = await Cli.RunPatiently("backup", file, "--nodes", old.Address);
+
+        Assert.Equal((isSaved, isSaved), (result.Code == 0, File.Exists(file)));
+    }
+
     [Fact]
     public async Task A_backup_that_cannot_be_stored_leaves_no_part_of_it()
     {
