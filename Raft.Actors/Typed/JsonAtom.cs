@@ -36,6 +36,22 @@ internal abstract class JsonAtom
         };
     }
 
+    /// <summary>Reads a whole document. Returns null if that is anything but one value of this type.</summary>
+    public object? Read(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(json);
+            return reader.Read() && reader.TokenType != JsonTokenType.Null && reader.BytesConsumed == json.Length
+                ? Read(ref reader)
+                : null;
+        }
+        catch (Exception other) when (other is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the reader's present token.</summary>
     public abstract object? Read(ref Utf8JsonReader reader);
 

@@ -183,6 +183,7 @@ internal sealed class JsonFormat
     public (object? Value, string Problem) Read(
         string name, ReadOnlyMemory<byte> json, Type expected, bool isReply = false) =>
         Read(name, expected, (json, isReply), static (from, type) => type.Flat?.Read(from.json.Span)
+            ?? type.Atom?.Read(from.json.Span)
             ?? JsonSerializer.Deserialize(from.json.Span, from.isReply ? type.ContractOfReply : type.Contract));
 
     /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>

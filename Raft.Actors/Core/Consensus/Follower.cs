@@ -264,7 +264,7 @@ internal sealed class Follower : Role
             append.PrevLogIndex > Log.BaseIndex || append.PrevLogTerm <= Log.BaseTerm,
             $"{leader} has entry {append.PrevLogIndex} of term {append.PrevLogTerm}, and here the committed entry "
                 + $"{Log.BaseIndex} is of term {Log.BaseTerm}: the cluster was restored from a backup, and this node "
-                + "has data from before. Remove it, and add it again with an empty data folder");
+                + $"has data from before. Remove it, and add it again with an empty data folder");
         if (append.PrevLogIndex > Log.BaseIndex && Log.TermAt(append.PrevLogIndex) != append.PrevLogTerm)
         {
             turn.Note(new Decision.AppendRefused(
@@ -316,7 +316,7 @@ internal sealed class Follower : Role
         InvariantViolation.Unless(
             after >= Replica.CommitIndex,
             $"a leader would overwrite entry {after + 1}, but all entries up to {Replica.CommitIndex} are committed. "
-                + "If other nodes lost their data, keep this node's data: a new cluster can start from it");
+                + $"If other nodes lost their data, keep this node's data: a new cluster can start from it");
         if (after < Log.LastIndex)
             turn.Note(new Decision.EntriesDropped(leader, after + 1, Log.LastIndex, fresh[0].Term));
         turn.Record(new EntriesAppended(after, fresh));

@@ -180,7 +180,7 @@ public sealed class Ledger
 
     private void Apply(NodeBootstrapped bootstrap)
     {
-        InvariantViolation.Unless(Bootstrap is null, "a disk has only one NodeBootstrapped event");
+        InvariantViolation.Unless(Bootstrap is null, $"a disk has only one {nameof(NodeBootstrapped)} event");
         Bootstrap = bootstrap;
         _configurations.Add((0, bootstrap.Configuration));
     }

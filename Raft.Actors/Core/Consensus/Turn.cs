@@ -125,9 +125,10 @@ internal sealed class Turn
     /// <summary>Whether the turn changes the role.</summary>
     public bool ChangesRole => !ReferenceEquals(Role, _began);
 
-    /// <summary>For the turn of a proposal: whether it has only queued that, and left nothing to do.</summary>
-    public bool HasOnlyQueued => (_requests, _promises, _events, _committed, _answers, _reads, _decisions)
-        is (null, null, null, null, null, null, null) && !ChangesRole;
+    /// <summary>Whether the turn leaves the driver nothing to carry out.</summary>
+    public bool IsEmpty => (_requests, _promises, _events, _committed, _answers, _reads, _decisions)
+        is (null, null, null, null, null, null, null) && !ChangesRole && !WantsImage
+        && (_chunks, _archiveParts, Part, Install, IncarnationMismatch) is (null, null, null, null, null);
 
     /// <summary>
     /// Whether the journal write in progress contains only a batch of entries: this turn's, or that of the turn which

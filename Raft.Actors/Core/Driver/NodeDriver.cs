@@ -28,11 +28,11 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly SlowDisk _disk;
     private readonly TurnOutput _output;
     private readonly WriteBypass _bypass;
+    private readonly NodeTimer _timer;
     private Turn? _writing;                     // the turn whose events the journal writes now
     private IReadOnlyList<RaftEvent> _unsaved = [];
     private TimeSpan? _writingSince;            // null: the journal has answered every write
     private StorageDeadline _writeDeadline;
-    private TimeSpan _wakeAt = TimeSpan.MaxValue;
     private bool _isWorking;
     private bool _isStopped;
     private bool _isSuspended;
@@ -67,7 +67,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
-        _disk = new SlowDisk(this, effects);
+        (_disk, _timer) = (new SlowDisk(this, effects), new NodeTimer(this, effects));
         _bypass = new WriteBypass(this, _server, _snapshots, _output, _observer);
     }
 
@@ -144,7 +144,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         if (_isStopped)
             return;
-        _wakeAt = TimeSpan.MaxValue;
+        _timer.Forget();
         var now = Now;
         Role?.Replica.Crowd = _effects.Crowd;
         _snapshots.CheckDeadline(now);
@@ -212,7 +212,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         _isSuspended = true;
         _requests.RefuseParked(reason);
-        _wakeAt = TimeSpan.MaxValue;
+        _timer.Forget();
         Arm();
         Work();
     }
@@ -284,11 +284,15 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _output.UpdateMembers();
         _output.Send(turn.Requests);
         // The commands of a batch share the end of one turn: that of their flush.
-        if (isOfClient && signal is Propose && turn.HasOnlyQueued)
+        if (turn.IsEmpty && (isOfClient ? signal is Propose : IsSurplusReply(signal)))
             _observer.Queued(turn);
         else
             Save(turn);
     }
+
+    // A reply beyond the majority shares it too, if the timer is set for the next batch or the commit index.
+    private bool IsSurplusReply(Signal signal) => signal is Received { Message: AppendReply { Hashes: null } }
+        && Serving.IsReady && Role.Wake is (Flush or CommitIndexDue, var at) && _timer.DueAt <= at;
 
     private void Save(Turn turn)
     {
@@ -353,18 +357,9 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
         at = _isSuspended ? at : Earlier(at, Earlier(_scrubber.DueAt, _timers.DueAt));
-        // A timer can be several milliseconds late, and a batch that is due should not wait for it.
-        if (at > TimeSpan.Zero && at <= Now)
-            at = TimeSpan.Zero;
-        if ((at >= _wakeAt && !MovesTimerTo(at)) || _isStopped)
-            return;
-        _wakeAt = at;
-        _effects.WakeAt(at);
+        if (!_isStopped)
+            _timer.Set(at);
     }
-
-    // Letting a timer fire too early is cheaper than moving it, except among many idle followers.
-    private bool MovesTimerTo(TimeSpan at) => Role is Follower { Replica.Crowd.IsMany: true } && at == Role.Wake.At
-        && at - _wakeAt > Settings.Consensus.ElectionTimeoutMin && _wakeAt > TimeSpan.Zero;
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

@@ -7,18 +7,14 @@ namespace Raft.Actors.Consensus;
 /// </summary>
 internal sealed class InvariantViolation(string what) : Exception(what)
 {
-    /// <summary>Throws if <paramref name="holds"/> is false. The text is built only then.</summary>
+    /// <summary>
+    /// Throws if <paramref name="holds"/> is false. The text is built only then. There is no overload for a string,
+    /// because one plain part in a concatenation would select it, and build the text every time.
+    /// </summary>
     public static void Unless(bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] ref Text what)
     {
         if (!holds)
             throw new InvariantViolation(what.ToString());
-    }
-
-    /// <summary>Throws if <paramref name="holds"/> is false.</summary>
-    public static void Unless(bool holds, string what)
-    {
-        if (!holds)
-            throw new InvariantViolation(what);
     }
 
     /// <summary>An interpolated text that is built only if the invariant is broken.</summary>

@@ -98,7 +98,12 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         _pendingEffects++;
         if (!Crowd.IsMany)
             Handover.Offer(Journal);            // among many groups, another node needs this thread
-        PersistAllAsync(events, _ =>
+        if (events is [var only])
+            PersistAsync(only, Persisted);      // the usual case, for which Akka builds fewer collections
+        else
+            PersistAllAsync(events, Persisted);
+
+        void Persisted(RaftEvent _)
         {
             if (--left > 0)
                 return;
@@ -106,7 +111,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
             _waits.Wrote();
             _setup.Link.Health.Disk.Wrote();
             _driver.Written();
-        });
+        }
     }
 
     public void SaveSnapshot(LedgerSnapshot snapshot, long position, Action<Exception?> done)

@@ -46,6 +46,9 @@ public sealed class FlatRecordSpecs
                 Assert.Equal(
                     Written(to => JsonSerializer.Serialize(to, value, contract)),
                     Written(to => JsonAtom.Of(contract)!.Write(to, value)));
+                var json = JsonSerializer.SerializeToUtf8Bytes(value, contract);
+                Assert.Equal(value, JsonAtom.Of(contract)!.Read(json));
+                Assert.Null(JsonAtom.Of(contract)!.Read([.. json, .. ",1"u8]));
             }
         }
 

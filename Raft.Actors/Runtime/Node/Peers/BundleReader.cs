@@ -23,6 +23,7 @@ internal sealed class BundleReader : UntypedActor
 
     // Akka.Remote's own cache of paths is too small for a thousand groups.
     private readonly Dictionary<(Address Host, string Group, string Caller), IActorRef> _senders = [];
+    private readonly ActorCache _nodes = new();
 
     protected override void OnReceive(object message)
     {
@@ -64,8 +65,7 @@ internal sealed class BundleReader : UntypedActor
         switch (message)
         {
             case PeerEnvelope or IClientRequest:
-                _system.Guardian.GetChild([RaftGuardian.NameOf(item.Group), RaftGuardian.NodeName])
-                    .Tell(message, SenderOf(item.Group, item.Caller));
+                NodeOf(item.Group).Tell(message, SenderOf(item.Group, item.Caller));
                 break;
             case ClientReturn or ReturnBatch or NodeStatus when item.Caller.StartsWith('/'):
                 _system.Provider.ResolveActorRef(_system.Provider.DefaultAddress + item.Caller)
@@ -74,6 +74,9 @@ internal sealed class BundleReader : UntypedActor
             default: Refuse($"a bundle cannot have a {message.GetType().Name}"); break;
         }
     }
+
+    private IActorRef NodeOf(string group) => _nodes.Find(group)
+        ?? _nodes.Add(group, _system.Guardian.GetChild([RaftGuardian.NameOf(group), RaftGuardian.NodeName]));
 
     /// <summary>The caller, or without one the other host's node of the group.</summary>
     private IActorRef SenderOf(string group, string caller)

@@ -1,9 +1,9 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Actor;
+using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
@@ -16,7 +16,7 @@ namespace Raft.Actors.Remoting;
 /// </summary>
 internal sealed class FrameReceiver(ExtendedActorSystem system)
 {
-    private const int MostPaths = 4096, LongestPath = 512;
+    private const int LongestPath = 512;
 
     // These may overtake other messages. An application's own messages must keep their order, and so are not here.
     private static readonly Type[] Types =
@@ -28,9 +28,7 @@ internal sealed class FrameReceiver(ExtendedActorSystem system)
     private static readonly FrozenSet<string> Manifests =
         RaftCodec.Types.Where(one => Types.Contains(one.Type)).Select(one => one.Manifest).ToFrozenSet();
 
-    // A local actor is looked up each time, because another one can take its path.
-    private readonly ConcurrentDictionary<string, (ActorPath Path, IActorRef? Remote)> _paths = [];
-    private int _added;
+    private readonly ActorCache _actors = new();
 
     private Keyring Keys => field ??= Keyring.Of(system);
 
@@ -66,9 +64,7 @@ internal sealed class FrameReceiver(ExtendedActorSystem system)
         Span<char> text = stackalloc char[Math.Min(written.Length, LongestPath)];
         if (text.IsEmpty || Ascii.ToUtf16(written, text, out _) != OperationStatus.Done)
             return null;
-        return _paths.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text, out var known)
-            ? known.Remote ?? system.Provider.ResolveActorRef(known.Path)
-            : Add(new string(text));
+        return _actors.Find(text) ?? Add(new string(text));
     }
 
     private IActorRef? Add(string text)
@@ -79,11 +75,7 @@ internal sealed class FrameReceiver(ExtendedActorSystem system)
             if (!ActorPath.TryParse(text, out var path) || path.Elements.Any(name => name.Contains('#'))
                 || path.Address.Protocol != system.Provider.DefaultAddress?.Protocol)
                 return null;
-            if (Interlocked.Increment(ref _added) % MostPaths == 0)
-                _paths.Clear();
-            var actor = system.Provider.ResolveActorRef(path);
-            _paths[text] = (path, actor is IActorRefScope { IsLocal: false } ? actor : null);
-            return actor;
+            return _actors.Add(text, system.Provider.ResolveActorRef(path));
         }
         catch (Exception wrong) when (wrong is FormatException or ArgumentException or IndexOutOfRangeException)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Remote;
+using Akka.Remote.Transport;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
@@ -155,6 +156,36 @@ public sealed class ShortcutSpecs
 
         Assert.All(others, other => Assert.False(frames.TryDeliver(new(other))));
         Assert.True(frames.TryDeliver(new(Frame(bytes, path, path))));
+    }
+
+    [Fact]
+    public async Task A_frame_reaches_the_actor_that_has_taken_over_a_path()
+    {
+        await using var peer = Start(Own);
+        var (first, frames) = (peer.NewRecorder("node"), new FrameReceiver((ExtendedActorSystem)peer.System));
+        var path = $"{peer.Address}/user/node";
+        var frame = Frame(RaftCodec.Encode(Batch(10)), path, path);
+        Assert.True(frames.TryDeliver(new(frame)));
+
+        peer.System.Stop(first.Ref);
+        await Wait.Until("the path is free", () => peer.Provider.ResolveActorRef(path) is not ActorRefWithCell);
+        Assert.False(frames.TryDeliver(new(frame)));
+        var second = peer.NewRecorder("node");
+
+        Assert.True(frames.TryDeliver(new(frame)));
+        Assert.IsType<PeerEnvelope>(await second.Next("for the frame"));
+        GC.KeepAlive(first);
+    }
+
+    [Fact]
+    public async Task Akka_gets_a_heartbeat_for_frames_that_it_does_not_see()
+    {
+        await using var peer = Start(Own);
+        var akka = peer.NewRecorder("association");
+
+        new SlowFrames(null!, new ActorHandleEventListener(akka.Ref), () => { }).TookShortcut();
+
+        Assert.IsType<InboundPayload>(await akka.Next("for a heartbeat"));
     }
 
     /// <summary>The second round trip shows that the transport has finished with the first message.</summary>

@@ -41,7 +41,7 @@ internal static partial class MutantList
             "            at = Earlier(at, Role.Wake.At);\n",
             "            at = Earlier(at, Role.Wake.At + TimeSpan.FromDays(1));\n"),
         new("wakes once and never again", nameof(NodeDriver),
-            "        _wakeAt = TimeSpan.MaxValue;\n        var now = Now;",
+            "        _timer.Forget();\n        var now = Now;",
             "        var now = Now;"),
         new("keeps parked requests when a leader is known", nameof(NodeDriver),
             "if (Role.Replica.Leader is not null && _requests.ParkedCount > 0)",
