@@ -30,6 +30,19 @@ public sealed class ClusterCheckSpecs
         Assert.Equal(HealthStatus.Healthy, await At(60, hasLeader: true, members: 1, voters: 3));
     }
 
+    [Theory]
+    [InlineData(true, 0, HealthStatus.Unhealthy)]
+    [InlineData(true, 1, HealthStatus.Healthy)]
+    [InlineData(false, 0, HealthStatus.Healthy)]
+    public async Task A_process_without_a_node_fails_when_all_nodes_have_left_its_cluster(
+        bool hasJoined, int members, HealthStatus expected)
+    {
+        _check.ObserveWithoutNode(TimeSpan.Zero, hasJoined, members);
+        _check.ObserveWithoutNode(TimeSpan.FromMinutes(1), hasJoined, members);
+
+        Assert.Equal(expected, (await _check.CheckHealthAsync(new())).Status);
+    }
+
     private async Task<HealthStatus> At(int second, bool hasLeader, int members, int voters)
     {
         _check.Observe(TimeSpan.FromSeconds(second), hasLeader, members, voters);

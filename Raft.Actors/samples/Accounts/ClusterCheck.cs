@@ -25,7 +25,7 @@ public sealed class ClusterCheck : IHealthCheck
         {
             var members = cluster.State.Members.Count(member => member.HasRole(role));
             if (!cluster.SelfRoles.Contains(role))
-                Observe(system.Scheduler.MonotonicClock, isApart: members == 0 && !cluster.State.Members.IsEmpty);
+                ObserveWithoutNode(system.Scheduler.MonotonicClock, !cluster.State.Members.IsEmpty, members);
             if (RaftGroups.Get(system).Find(group) is not { } node)
                 continue;
             try
@@ -47,6 +47,10 @@ public sealed class ClusterCheck : IHealthCheck
     /// </summary>
     public void Observe(TimeSpan now, bool hasLeader, int members, int voters) =>
         Observe(now, isApart: hasLeader && members > 0 && members <= voters / 2);
+
+    /// <summary>For a process without a node, a cluster is the wrong one if no member has a node.</summary>
+    public void ObserveWithoutNode(TimeSpan now, bool hasJoined, int members) =>
+        Observe(now, isApart: hasJoined && members == 0);
 
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(_isApart
