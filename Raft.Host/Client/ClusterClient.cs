@@ -6,22 +6,6 @@ using Raft.Host.Api;
 
 namespace Raft.Host.Client;
 
-/// <summary>The answer of one node to a request for its status.</summary>
-/// <param name="Address">Its HTTP address.</param>
-/// <param name="Status">Its status, if it sent one.</param>
-/// <param name="Error">Why there is no status.</param>
-/// <param name="Refused">Whether no process listens at the address.</param>
-/// <param name="Denied">Its answer, if it refuses the request.</param>
-public sealed record NodeView(
-    Uri Address, StatusBody? Status, string? Error, bool Refused, HttpAnswer? Denied = null)
-{
-    /// <summary>Its name, from its own status or from another node.</summary>
-    public string? Name { get => Status?.Node ?? field; init; }
-
-    /// <summary>The answer, if something else than a node has sent it. A proxy may pass on the next request.</summary>
-    internal HttpAnswer? Foreign { get; init; }
-}
-
 /// <summary>
 /// A client of a cluster in which any node may be down. It has no state: before each request it asks all nodes for
 /// their status, at the same time, and sends the request to the leader if there is one. It repeats a write only if the
@@ -33,7 +17,7 @@ public sealed class ClusterClient : IDisposable
     private const int MaxProblemBytes = 64 * 1024;
 
     // A node answers a status request in a millisecond. A node that is stopped or cut off must not use up the request's
-    // time.
+    // time. While no node answers, the link or this machine may be slow, so each try waits twice as long.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromMilliseconds(700);
 
     // TCP and TLS take three round trips. A connection outlives the request that began it, and serves the next try.
@@ -90,7 +74,7 @@ public sealed class ClusterClient : IDisposable
     private async Task<IReadOnlyList<NodeView>> GetStatus(TimeSpan most, CancellationToken cancel)
     {
         var clock = Stopwatch.StartNew();
-        while (true)
+        for (; ; most = Longer(most))
         {
             var left = _timeout - clock.Elapsed;
             var limit = left < most ? left : most;
@@ -174,10 +158,13 @@ public sealed class ClusterClient : IDisposable
         {
             using var request = Request(HttpMethod.Get, Target(node, pathAndQuery, _timeout), null, header);
             var sent = _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
+            var most = StatusTimeout;
             while (isSlow && await Task.WhenAny(sent, Task.Delay(StatusTimeout, limit.Token)) != sent)
             {
-                if ((await GetStatus(node, StatusTimeout, limit.Token)).Status is not null)
+                if ((await GetStatus(node, most, limit.Token)).Status is not null)
                     limit.CancelAfter(_timeout);
+                else
+                    most = Longer(most);
             }
             var answer = await sent;
             if (answer.IsSuccessStatusCode && answer.Content.Headers.ContentType?.MediaType == mediaType)
@@ -213,19 +200,19 @@ public sealed class ClusterClient : IDisposable
     private async Task<HttpAnswer> Send(
         HttpMethod method, string path, byte[]? body, (string Name, string Value)? condition, CancellationToken cancel)
     {
-        var clock = Stopwatch.StartNew();
+        var (clock, most) = (Stopwatch.StartNew(), StatusTimeout);
         var last = HttpAnswer.Unavailable(
             $"no node responded within {Durations.Text(_timeout)} at {Addresses()}");
         for (; _timeout - clock.Elapsed > RetryDelay; await Task.Delay(RetryDelay, cancel))
         {
-            var (node, nothingListens, denied, foreign) = await Choose(_timeout - clock.Elapsed, cancel);
+            var (node, nothingListens, denied, foreign) = await Choose(most, _timeout - clock.Elapsed, cancel);
             if (node is null && denied is not null)
                 return denied;
             if (node is null && nothingListens)
                 return HttpAnswer.Unavailable($"no node is running at {Addresses()}");
             if (node is null)
             {
-                last = foreign ?? last;
+                (last, most) = (foreign ?? last, foreign is null ? Longer(most) : most);
                 continue;
             }
 
@@ -330,11 +317,10 @@ public sealed class ClusterClient : IDisposable
 
     /// <summary>The leader, or else a sound node that follows one, or else any node that answers.</summary>
     private async Task<(NodeView? Node, bool NothingListens, HttpAnswer? Denied, HttpAnswer? Foreign)> Choose(
-        TimeSpan left, CancellationToken cancel)
+        TimeSpan most, TimeSpan left, CancellationToken cancel)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var limit = left < StatusTimeout ? left : StatusTimeout;
-        var requests = _nodes.Select(node => GetStatus(node, limit, enough.Token)).ToList();
+        var requests = _nodes.Select(node => GetStatus(node, left < most ? left : most, enough.Token)).ToList();
         var seen = new List<NodeView>();
         await foreach (var request in Task.WhenEach(requests))
         {
@@ -365,6 +351,8 @@ public sealed class ClusterClient : IDisposable
             Error = view.Error == AspNetCore.StatusApi.NoStatus ? StatusProbe.NoAnswer : view.Error,
         };
     }
+
+    private TimeSpan Longer(TimeSpan wait) => wait < _timeout / 4 ? wait * 2 : wait;
 
     private string RootOf(Uri node) => IsEmbedded ? NodeRoutes.Whole(node) : NodeRoutes.RootOfStore(node);
 

@@ -72,6 +72,15 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
+    public async Task A_slow_status_is_no_obstacle_within_the_time_limit()
+    {
+        HoldsUpTo(42);
+        Operations.Delay = TimeSpan.FromMilliseconds(800);
+
+        Assert.Equal(0, (await Backup(Path.Combine(_folder, "b.raft"))).Code);
+    }
+
+    [Fact]
     public async Task A_backup_that_cannot_be_stored_leaves_no_part_of_it()
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
