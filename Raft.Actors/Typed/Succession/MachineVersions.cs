@@ -13,6 +13,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     private volatile MachineClass _active;
     private volatile Conversion? _prepared;
     private int _recorded;                                  // the class level that the log or an image has shown
+    private bool _isAheadOfLog;
 
     /// <exception cref="InvalidOperationException">A class does not fit its predecessor.</exception>
     public MachineVersions(RaftMachine newest)
@@ -123,7 +124,9 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     {
         // The raft command of 0.4.0 drops the record when it recovers a node, and then the earlier one still holds.
         var (inLog, own) = (Math.Max(_recorded, members.Levels.Class), LevelOf(VersionAt(members.Level)));
-        if (inLog != own && members.Level >= LevelOf(Known[0]))
+        // A release without the earlier classes writes an image of its own one before any command has raised the level.
+        _isAheadOfLog = members.Level < LevelOf(Active);
+        if (inLog != own && !_isAheadOfLog)
             throw new InvalidDataException(
                 $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
                 + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "
@@ -245,9 +248,11 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
 
     /// <summary>The log gets a version's level before its first command, so a lower one is of an older class.</summary>
     private ConvertedEntry Open(CommandContext context, ReadOnlyMemory<byte> payload) =>
-        context.Level < LevelOf(_all[0].Number)
-            ? throw new InvalidDataException(WhyTooOld(context.Level))
-            : ConvertedEntry.Read(payload);
+        context.Level < LevelOf(_all[0].Number) ? throw new InvalidDataException(WhyTooOld(context.Level))
+        : _isAheadOfLog && context.Level < LevelOf(Active) ? throw new InvalidDataException(
+            $"this node has begun with version {Active} of {Name}, and its group with an earlier one. Replace it like "
+            + "a node that has lost its disk")
+        : ConvertedEntry.Read(payload);
 
     /// <summary>
     /// Runs a command of an earlier version as one of the active version. Without a conversion the entry does nothing,

@@ -48,6 +48,39 @@ public sealed class RetirementSpecs
         Assert.Equal(1, billing.Read(new V1.Count()));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void An_unused_group_can_return_to_the_release_with_the_old_class(int snapshots)
+    {
+        using var billing = new BillingCluster(4);
+        billing.Pass(3);
+        foreach (var node in billing.Nodes.Take(snapshots))
+            billing.Cluster.Wait(node.Group().Client.TakeSnapshot(Limit));
+
+        billing.RollOut(3);
+        billing.Send(new V3.Subscribe("ana", new("Oslo"), 5));
+        billing.RollOut(3);
+
+        Assert.Single(billing.Agreed().Subs);
+    }
+
+    [Fact]
+    public void A_node_whose_snapshot_has_the_new_class_applies_no_command_of_the_old_one()
+    {
+        using var billing = new BillingCluster(1);
+        var early = billing.Follower;
+        billing.Start(early, 3);                // it has no class for version 1, and begins with version 2
+        billing.Pass(2);
+        billing.Cluster.Wait(early.Group().Client.TakeSnapshot(Limit));
+        billing.Start(early, 2);
+
+        billing.Send(new V1.Subscribe("ana", "Oslo", 5));
+
+        Assert.Contains("has begun with version 2", billing.EndOf(early));
+    }
+
     [Fact]
     public void A_member_without_a_state_gets_a_snapshot_and_no_entry_of_a_deleted_class()
     {
