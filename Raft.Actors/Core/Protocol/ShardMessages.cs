@@ -35,6 +35,9 @@ internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, Sha
 
     /// <summary>The feature level of the backup, which the host's state machine must be able to open.</summary>
     public int BackupLevel { get; init; }
+
+    /// <summary>The <see cref="BackupLevel"/> of orders that only set a replica aside.</summary>
+    public const int NoBackup = int.MaxValue;
 }
 
 /// <summary>The failures of a step that the restoring host tells apart.</summary>

@@ -63,7 +63,10 @@ internal sealed class PlacementHost(
             return $"{settings.Set} has no host {node}. A host adds itself when it joins the Akka.Cluster.";
         if (isRemoved && host.Entry.Version == 0 && set.Cluster.Contains(host.Entry.Address))
             return $"{node} runs, but does not report. Restart it with raft.autopilot.replicas, or stop it.";
-        if (isRemoved && host is { IsLive: true, IsRemoved: false } && DrainCheck.Refusal(set, node) is { } impossible)
+        var beginsDrain = isRemoved && host is { IsLive: true, IsRemoved: false };
+        if (beginsDrain && set.HeldBy(node).Any() && WhyBlocked(set) is { } blocked)
+            return $"No shard can move, because {blocked}.";
+        if (beginsDrain && DrainCheck.Refusal(set, node) is { } impossible)
             return impossible;
         _record.SetRemoved(host.Entry, isRemoved, mayReturn);
         return null;
@@ -207,7 +210,9 @@ internal sealed class PlacementHost(
         if (set.Hosts.FirstOrDefault(host => host.Report?.Heard.Contains(own.Node) == true && host.Report.Hosts.Any(
             one => one.Node == own.Node && one.Address != own.Address && one.Disk != own.Disk)) is { } witness)
             return $"{witness.Node} knows another process as {own.Node}. Give each host its own raft.node";
-        var counted = set.Hosts.Where(host => !host.IsDead && !host.IsRemoved).ToList();
+        // A host that is being drained still plans for the shards that it leads.
+        var counted = set.Hosts
+            .Where(host => !host.IsGone && (!host.IsRemoved || set.HeldBy(host.Node).Any())).ToList();
         if (counted.Find(host => host.Entry.Version > 0 && host.Entry.Replicas != own.Replicas) is { } other)
             return $"raft.autopilot.replicas is {other.Entry.Replicas} on {other.Node}, and {own.Replicas} on "
                 + $"{own.Node}. Give all hosts the same";

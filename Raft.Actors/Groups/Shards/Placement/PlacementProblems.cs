@@ -72,14 +72,20 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (set.ZoneWarning() is { } warning)
             yield return warning;
         var loads = new HostLoads(set);
-        var full = from host in set.Hosts
-                   let others = set.Shards.Where(shard => !shard.Members.IsMember(host.Node)).ToList()
-                   where host is { IsLive: true, IsRemoved: false } && others.Count > 0
-                       && !others.Exists(shard => loads.HasRoom(shard, host.Node))
-                   select host.Node;
-        if (full.ToList() is [_, ..] hosts)
-            yield return $"There is no room for another replica on {Names(hosts)}";
+        if (WhichCanTakeNone((shard, host) => loads.HasRoom(shard, host.Node)) is [_, ..] full)
+            yield return $"There is no room for another replica on {Names(full)}";
+        if (WhichCanTakeNone(HostLoads.CanApply) is [_, ..] older)
+            yield return $"The release on {Names(older)} is too old for another replica, so deploy the present one";
     }
+
+    private List<NodeId> WhichCanTakeNone(Func<ShardView, HostView, bool> canTake) =>
+    [
+        .. from host in set.Hosts
+           let others = set.Shards.Where(shard => !shard.Members.IsMember(host.Node)).ToList()
+           where host is { IsLive: true, IsRemoved: false } && others.Count > 0
+               && !others.Exists(shard => canTake(shard, host))
+           select host.Node,
+    ];
 
     private string? Awaited()
     {

@@ -68,7 +68,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         if (shard.Link.Members is null && !IsStopped && !shard.IsHeldByPlacement)
             return "it is still reading its disk, so try again when it has started";
         ReplicaCopy.CheckSpace(folder, _id);
-        return WhyCannotOpen(MachineOf(shard), backupLevel);
+        return backupLevel == ShardOrder.NoBackup ? null : WhyCannotOpen(MachineOf(shard), backupLevel);
     }
 
     public async Task Stop(TimeSpan limit)
@@ -77,7 +77,8 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
             shard.Link.IsReleased = true;
         else
             _system.Log.Warning(
-                "Shard {0} stops on {1}, because an operator restores it", shard.Name, shard.Settings.Node);
+                "Shard {0} stops on {1}, because an operator restores it or sets it aside", shard.Name,
+                shard.Settings.Node);
         using var late = new CancellationTokenSource(limit, shard.Time);
         try
         {

@@ -27,6 +27,8 @@ internal static class PlacementMutants
         new("a lost disk is not rebuilt", nameof(OwnReplica), "code == ProblemCode.DiskLost", "false"),
         new("replicas that share a zone stay there", nameof(PlacementPlan), "plan.ForEach(plan.Separate);", ""),
         new("an emptied host is ready at once", nameof(StartGate), "? IsWhole(set, shard)", "? true"),
+        new("a host trusts an earlier folder", nameof(StartGate), "OwesNothing(set.Settings.Node, shard)", "true"),
+        new("a replaced host is ready at once", nameof(StartGate), "&& !own.IsUnjoined", "&& own.IsUnjoined"),
         new("new hosts stay empty", nameof(PlacementPlan), "plan.Even();", ""),
     ];
 
@@ -39,8 +41,7 @@ internal static class PlacementMutants
         new("an earlier folder freezes its shards", nameof(SetView), "&& !replica.Has(ReplicaTraits.OtherDisk)", ""),
         new("an edited release gets more shards", nameof(HostLoads), "&& !WouldDiverge(shard, node)", ""),
         new("a move to a full disk goes on", nameof(PlacementPlan), "&& !HostLoads.HasFilledUp(shard, host)", ""),
-        new("an older release gets a replica", nameof(HostLoads),
-            "&& host.Entry.Levels.Covers(shard.Members.Levels)", ""),
+        new("an older release gets a replica", nameof(HostLoads), "&& CanApply(shard, host)", ""),
     ];
 
     private static Mutant[] OfAHost =>
@@ -52,9 +53,7 @@ internal static class PlacementMutants
         new("a crash makes an emptied host ready", nameof(StartGate), "== true && _passed", "== null && _passed"),
         new("an emptied host is ready during a migration", nameof(PlacementHost),
             "set.IsFounded ? _gate", "_record.IsPlaced ? _gate"),
-        new("a host trusts an earlier folder", nameof(StartGate), "OwesNothing(set.Settings.Node, shard)", "true"),
         new("a replica on another disk counts", nameof(StartGate), "&& !replica.Has(ReplicaTraits.OtherDisk)", ""),
-        new("a replaced host is ready at once", nameof(StartGate), "&& !own.IsUnjoined", "&& own.IsUnjoined"),
         new("held effects make a drill", nameof(PlacementHost), "_record.IsAlone &&", ""),
         new("a restore with --alone makes a drill", nameof(PlacementHost), "&& settings.HoldsEffects", ""),
         new("an old majority starts before it has heard the others", nameof(PlacementHost),

@@ -86,9 +86,12 @@ internal sealed class HostLoads
     public static bool HasFilledUp(ShardView shard, HostView host) =>
         !HasCopy(shard, host.Node) && host.Report?.DiskRoom < shard.Lead!.DiskBytes / 4;
 
-    /// <summary>Whether a host's release can apply the shard's log, and nothing is in the way on its disk.</summary>
+    /// <summary>Whether a host's release can apply the shard's log.</summary>
+    public static bool CanApply(ShardView shard, HostView host) => host.Entry.Levels.Covers(shard.Members.Levels);
+
+    /// <summary>Whether it can, and nothing is in the way on its disk.</summary>
     public static bool IsFit(ShardView shard, HostView host) =>
-        !host.Entry.IsRefused && host.Entry.Levels.Covers(shard.Members.Levels)
+        !host.Entry.IsRefused && CanApply(shard, host)
         && (!shard.Replicas.TryGetValue(host.Node, out var replica)
             || (shard.RunsOn(host.Node) && !replica.Has(ReplicaTraits.Differs)));
 

@@ -9,8 +9,7 @@ namespace Raft.Actors.Placement;
 /// </summary>
 internal static class ReplicaRemoval
 {
-    private static readonly ShardStep[] Steps =
-        [ShardStep.Check, ShardStep.Stop, ShardStep.SetAside, ShardStep.Start, ShardStep.Finish];
+    private static readonly ShardStep[] Steps = [ShardStep.Stop, ShardStep.SetAside, ShardStep.Start, ShardStep.Finish];
 
     /// <summary>
     /// Carries it out. Returns the folder of the copy on that host, or an empty text if it had no data.
@@ -23,25 +22,32 @@ internal static class ReplicaRemoval
         var known = set.Shards[shard.Link.Shard!.Index];
         if (HistoryRules.WhyNotSetAside(set, known, node) is { } needed)
             throw new InvalidDataException(needed);
+        var (host, id, folder) = (new Member(node, set[node].Entry.Address), Random.Shared.NextInt64(), "");
+        var check = new ShardOrder(shard.Settings.ClusterId, shard.Name, node, ShardStep.Check, id)
+        {
+            BackupLevel = ShardOrder.NoBackup,
+        };
+        if (await Send(shard, host, check).ConfigureAwait(false) is { Problem: not "" and var unfit })
+            throw new InvalidDataException($"{node} cannot set its replica aside: {unfit}");
         // A voter leaves its shard first, and the leader judges that as it does any change.
         if (known.Members.IsMember(node) && known.IsServed && (await shard.Client.AnyMember.Members
             .Change(now => Consensus.Reconfiguration.Without(now, node), timeout).ConfigureAwait(false))
             is ({ } answer and not CommandAnswer.Committed, not null))
             throw new IOException($"the shard has not removed {node}: {answer}");
-        var (host, id, folder) = (new Member(node, set[node].Entry.Address), Random.Shared.NextInt64(), "");
         foreach (var step in Steps)
         {
-            var order = new ShardOrder(shard.Settings.ClusterId, shard.Name, node, step, id);
-            var report = node == shard.Settings.Node
-                ? await RaftGroups.Get(shard.System).Keeper.Serve(order).ConfigureAwait(false)
-                : await new ShardOrders(shard).Send(host, order, ShardRestoreDriver.LimitOf(step))
-                    .ConfigureAwait(false);
-            if (report is not { Problem: "" })
-                throw new IOException(
-                    $"the step {step} has failed on {node}: {report?.Problem ?? "it does not respond"}");
+            var report = await Send(shard, host, check with { Step = step }).ConfigureAwait(false);
+            if (report.Problem != "")
+                throw new IOException($"the step {step} has failed on {node}: {report.Problem}");
             folder += report.Folder;
         }
 
         return folder;
     }
+
+    private static async Task<ShardReport> Send(RaftGroup shard, Member host, ShardOrder order) =>
+        host.Node == shard.Settings.Node
+            ? await RaftGroups.Get(shard.System).Keeper.Serve(order).ConfigureAwait(false)
+            : await new ShardOrders(shard).Send(host, order, ShardRestoreDriver.LimitOf(order.Step))
+                .ConfigureAwait(false) ?? ShardReport.Failed("it does not respond");
 }

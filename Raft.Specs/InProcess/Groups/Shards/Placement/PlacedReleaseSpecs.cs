@@ -2,11 +2,12 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.Embedding.Admin;
 
-/// <summary>An application starts while placement holds a shard, but not if its release changes the past.</summary>
+/// <summary>A placed set whose application has changed.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class PlacedReleaseSpecs
 {
@@ -42,6 +43,28 @@ public sealed class PlacedReleaseSpecs
 
         RaftGroup Shard(int index) => RaftGroups.Get(hosts.SystemOf(0)).Latest($"bank-{index + 1}")!;
         async Task<long> Sell() => await Shard(used).Client.For<Cafe>().Send(new Cafe.Sell());
+    }
+
+    [Fact]
+    public async Task A_replica_can_be_set_aside_after_the_old_class_is_deleted()
+    {
+        await using var hosts = new PlacedHosts(size: 3, shards: 2)
+        {
+            OtherMachine = (akka, section) => akka.WithRaftShards<Second>("bank", 2, section, _ => ""),
+        };
+        await hosts.Found(0, 1, 2);
+        await RaftGroups.Get(hosts.SystemOf(2)).Latest("bank-1")!.Stop();
+        await hosts.Reports("The replica on n2 has stopped");
+
+        await hosts.Online(0, "remove", "n2", "--group", "bank-1");
+
+        await hosts.Settled();
+        Assert.Equal([0, 1, 2], hosts.HostsOf(0));
+    }
+
+    private sealed class Second : RaftMachine<int>
+    {
+        public Second() : base(0) => Succeeds(version: 2);
     }
 
     private sealed class PricedCafe(StrongBox<long> price) : Cafe(price.Value);

@@ -57,6 +57,15 @@ public sealed class PlacementAdviceSpecs
     }
 
     [Fact]
+    public void The_status_says_why_a_host_with_an_earlier_release_stays_empty()
+    {
+        var set = new SetSketch("abcd", "abc");
+        set.Entries[0] = set.Entries[0] with { Members = set.Entries[0].Members.At(new(Machine: 2, Library: 0)) };
+
+        Assert.Contains("The release on d is too old", ProblemsOf(set).Summary());
+    }
+
+    [Fact]
     public void Giving_up_a_host_promises_no_rebuild_of_a_shard_without_a_leader()
     {
         var set = new SetSketch("abcd", "abc").Remove('c').Host('c', host => host with { Report = null });

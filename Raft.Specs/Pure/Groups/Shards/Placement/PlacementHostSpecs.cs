@@ -196,6 +196,9 @@ public sealed class PlacementHostSpecs
         var mixed = Rounds(1, set, host, empty)[0];
         Assert.Contains("replicas is 5 on b, and 3 on d", mixed.Summary);
         Assert.Empty(mixed.Plan.Steps);
+
+        Assert.Contains("Give all hosts the same", host.SetRemoved(mixed.View, Id('b'), isRemoved: true));
+        Assert.Equal(mixed.Summary, Rounds(1, set.Remove('b'), host, empty)[0].Summary);
     }
 
     [Fact]
