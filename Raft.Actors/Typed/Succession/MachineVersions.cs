@@ -13,7 +13,6 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     private volatile MachineClass _active;
     private volatile Conversion? _prepared;
     private int _recorded;                                  // the class level that the log or an image has shown
-    private bool _isAheadOfLog;
 
     /// <exception cref="InvalidOperationException">A class does not fit its predecessor.</exception>
     public MachineVersions(RaftMachine newest)
@@ -38,6 +37,8 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     public TimeSpan? ActivatesAfter => _all[^1].Machine.Succession?.ActivatesAfter;
 
     public bool IsNewGroup { get; set; }
+
+    public bool HasUnusedImage { get; private set; }
 
     private string Name => _all[^1].Machine.GetType().Name;
 
@@ -89,15 +90,13 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             var step = Convert();
             to.CheckPending(step.Agenda);
             to.Core.ImageOf(step).WriteTo(Stream.Null);
-            return DigestOf(step) == first ? step : throw new InvalidOperationException(
+            return DigestOf(to.Core, step) == first ? step : throw new InvalidOperationException(
                 "two conversions of the same state give different results, so the nodes would differ. Derive ids and "
                 + "times from the old state, or set them with a command after the activation");
         }
 
         // Only the digest is kept, because there is no memory for a third state.
-        ulong DigestOfTrial() => DigestOf(Convert());
-
-        ulong DigestOf(MachineStep step) => MachineHash.Of(to.Core.Handlers, step.State, step.Agenda, true).Hash;
+        ulong DigestOfTrial() => DigestOf(to.Core, Convert());
 
         MachineStep Convert()
         {
@@ -122,11 +121,16 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     /// <exception cref="InvalidDataException">In this release, the level has another class than in the log.</exception>
     public void Configure(Protocol.ClusterConfiguration members)
     {
+        if (VersionAt(members.Level) < Active && IsInitial(_active.Core))
+        {
+            // A release without the earlier classes has written this image before any command. Only the log counts.
+            Use(At(members.Level));
+            (_recorded, HasUnusedImage) = (0, true);
+        }
+
         // The raft command of 0.4.0 drops the record when it recovers a node, and then the earlier one still holds.
         var (inLog, own) = (Math.Max(_recorded, members.Levels.Class), LevelOf(VersionAt(members.Level)));
-        // A release without the earlier classes writes an image of its own one before any command has raised the level.
-        _isAheadOfLog = members.Level < LevelOf(Active);
-        if (inLog != own && !_isAheadOfLog)
+        if (inLog != own && members.Level >= LevelOf(Known[0]))
             throw new InvalidDataException(
                 $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
                 + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "
@@ -222,9 +226,14 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             : $"it has the state of version {number} of {Name}, for which this release has no class. Start a release "
                 + $"that calls Succeeds(version: {number}). That call stays when the old class is deleted");
         Use(version);
-        _recorded = LevelOf(number);
+        (_recorded, HasUnusedImage) = (LevelOf(number), false);
         version.Core.Restore(state);
     }
+
+    private static ulong DigestOf(MachineCore core, MachineStep step) =>
+        MachineHash.Of(core.Handlers, step.State, step.Agenda, true).Hash;
+
+    private static bool IsInitial(MachineCore core) => DigestOf(core, core.Last) == DigestOf(core, core.Initial);
 
     private MachineClass At(int level)
     {
@@ -242,17 +251,15 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     {
         var before = _active;
         (_active, _prepared) = (next, null);
-        if (before != next)
+        if (before != next && before.Core.Steps > 0)
             before.Core.Adopt(before.Core.Initial);
     }
 
     /// <summary>The log gets a version's level before its first command, so a lower one is of an older class.</summary>
     private ConvertedEntry Open(CommandContext context, ReadOnlyMemory<byte> payload) =>
-        context.Level < LevelOf(_all[0].Number) ? throw new InvalidDataException(WhyTooOld(context.Level))
-        : _isAheadOfLog && context.Level < LevelOf(Active) ? throw new InvalidDataException(
-            $"this node has begun with version {Active} of {Name}, and its group with an earlier one. Replace it like "
-            + "a node that has lost its disk")
-        : ConvertedEntry.Read(payload);
+        context.Level < LevelOf(_all[0].Number)
+            ? throw new InvalidDataException(WhyTooOld(context.Level))
+            : ConvertedEntry.Read(payload);
 
     /// <summary>
     /// Runs a command of an earlier version as one of the active version. Without a conversion the entry does nothing,

@@ -157,6 +157,23 @@ public sealed class SuccessorSpecs
     }
 
     [Fact]
+    public void An_image_that_is_ahead_of_its_log_is_given_up_only_if_it_has_the_initial_state()
+    {
+        Assert.Equal(1, ActiveAfter(sum: 0));
+        Assert.Throws<InvalidDataException>(() => ActiveAfter(sum: 5));
+
+        static int ActiveAfter(long sum)
+        {
+            var (writer, reader) = (new Next<Pay, int>(), new Next<Pay, int>().Versions);
+            writer.Versions.Reach(1002);
+            writer.Versions.Current.Core.Adopt(new(new Ledger(sum), Agenda.Empty));
+            reader.Restore(new MemoryStream(ImageOf(writer)));
+            reader.Configure(ClusterConfiguration.Empty);
+            return reader.Active;
+        }
+    }
+
+    [Fact]
     public void The_parsers_read_what_was_written_and_never_throw()
     {
         var random = new Random(79);

@@ -277,9 +277,10 @@ internal sealed class Succession : ICaller
     private bool IsNewGroup()
     {
         var (log, level) = (Ledger.Log, _machine.LevelOf(Newest));
-        if (_newUpTo < 0 || _machine.Active == Newest || log.BaseIndex > 0)
+        if (_newUpTo < 0 || _machine.Active == Newest || (log.BaseIndex > 0 && !_machine.HasUnusedImage))
             return false;
-        for (var index = Math.Min(_newUpTo, _node.Role.Replica.CommitIndex) + 1; index <= log.LastIndex; index++)
+        var seen = Math.Max(log.BaseIndex, Math.Min(_newUpTo, _node.Role.Replica.CommitIndex));
+        for (var index = seen + 1; index <= log.LastIndex; index++)
         {
             var hasPast = log[index].Kind == EntryKind.Command
                 || log[index].Configuration?.Members.Values.Any(one => one.Level > 0 && one.Level < level) == true;

@@ -67,7 +67,7 @@ public sealed class RetirementSpecs
     }
 
     [Fact]
-    public void A_node_whose_snapshot_has_the_new_class_applies_no_command_of_the_old_one()
+    public void A_node_whose_snapshot_has_the_new_class_still_follows_its_log_to_the_old_one()
     {
         using var billing = new BillingCluster(1);
         var early = billing.Follower;
@@ -78,7 +78,12 @@ public sealed class RetirementSpecs
 
         billing.Send(new V1.Subscribe("ana", "Oslo", 5));
 
-        Assert.Contains("has begun with version 2", billing.EndOf(early));
+        Assert.Equal(1, billing.Cluster.Wait(ClientOf(early).Read(new V1.Count())));
+        billing.Start(early, 2);
+        billing.Pass(10);
+        Assert.False(early.Group().Stopped.IsCompleted);
+        Assert.Equal(1, billing.Cluster.Wait(ClientOf(early).Versions()).Active);
+        Assert.Null(billing.Status(early).Divergence);
     }
 
     [Fact]
