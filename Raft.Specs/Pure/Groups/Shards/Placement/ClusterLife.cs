@@ -131,6 +131,9 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
         if (next != host)
             command.SetRemoved(host, true);
         world.Run(world.UpTo(5000));
+        // What the new machine has taken from a third one is lost with it, and the returning one does not wait for it.
+        held.RemoveAll(shard => next != host && checks.MembersOf(shard) is var members
+            && (members.Target ?? members.Voters).IsSupersetOf([host.Id, next.Id]));
         next.Retire();
         remount();
         host.Boot();

@@ -29,8 +29,9 @@ internal sealed class PlacedChecks(PlacedWorld world)
             .ToDictionary(host => host.Id, host => host.Replicas[shard].Server.Node.Disk.ReadLedger());
         var members = (world.Writes.LeaderOf(shard)?.Ledger
             ?? ledgers.Values.MaxBy(one => (one.Log.LastTerm, one.Log.LastIndex))!).Configuration;
-        return ledgers.Count(one => members.IsVoter(one.Key)
-            && members.Members[one.Key].Incarnation == one.Value.Bootstrap!.Incarnation);
+        // The leader records a disk a moment after its learner has caught up and become a voter.
+        return ledgers.Count(one => members.IsVoter(one.Key) && members.Members[one.Key].Incarnation is var disk
+            && (disk == 0 || disk == one.Value.Bootstrap!.Incarnation));
     }
 
     /// <summary>Each member of each shard with its disk. It changes whenever data moves.</summary>
