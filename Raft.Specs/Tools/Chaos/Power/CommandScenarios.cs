@@ -75,7 +75,8 @@ internal static class CommandScenarios
         await source.Load(90, NodeScenarios.Mixed);
         Expect(await Cli.Run(["backup", backup, .. source.Urls]));
         bench.Replace(empty, (await bench.End()).Changes.Count);
-        var cluster = NodeScenarios.StoreOnDisk(bench, nodes);
+        // Otherwise the empty nodes found a cluster of their own whenever the restored one is slow to start.
+        var cluster = NodeScenarios.StoreOnDisk(bench, nodes, "founders=none");
         cluster.IsRestored = true;
         await RestoreWithFaults(bench, Run);
         var done = bench.Report();

@@ -37,7 +37,8 @@ internal static class NodeScenarios
         new("failing-journal", bench => FailingDisk(bench, Journal(bench, 1))),
     ];
 
-    public static PoweredCluster StoreOnDisk(Bench bench, int nodes) => Store(bench, nodes, OnDisk);
+    public static PoweredCluster StoreOnDisk(Bench bench, int nodes, params string[] settings) =>
+        Store(bench, nodes, [.. OnDisk, .. settings]);
 
     private static PoweredCluster Store(Bench bench, int nodes, string[] settings) =>
         bench.Cluster(nodes, place => new StoreNode(place), settings);
