@@ -84,7 +84,7 @@ public sealed class SameAnswersSpecs
         foreach (var command in Commands)
         {
             string[] arguments = command.Contains(' ') || command is "show" or "members" or "hash" or "snapshot"
-                ? [.. command.Split(' '), "--nodes", cluster.Nodes]
+                ? [.. command.Split(' '), "--nodes", cluster.Nodes, "--timeout", "30s"]
                 : [command];
             await using var process = program is null
                 ? HostProcess.Start(arguments)
