@@ -3,7 +3,6 @@ using System.Collections.Frozen;
 using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Actor;
-using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;

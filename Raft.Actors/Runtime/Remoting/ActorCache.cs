@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 
-namespace Raft.Actors.Node;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// Remembers actors by a name, because resolving a path takes as long as reading a small message. A local actor counts
@@ -23,11 +23,11 @@ internal sealed class ActorCache
     /// <summary>Returns the actor.</summary>
     public IActorRef Add(string name, IActorRef actor)
     {
-        if (actor is not ActorRefWithCell && !actor.IsRemote())
+        if (actor is not (ActorRefWithCell or IActorRefScope { IsLocal: false }))
             return actor;
         if (Interlocked.Increment(ref _added) % MostActors == 0)
             _actors.Clear();
-        _actors[name] = actor.IsRemote() ? (actor, null) : (null, new(actor));
+        _actors[name] = actor is ActorRefWithCell ? (null, new(actor)) : (actor, null);
         return actor;
     }
 }
