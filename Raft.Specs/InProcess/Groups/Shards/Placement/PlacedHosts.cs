@@ -94,6 +94,13 @@ internal sealed class PlacedHosts : IAsyncDisposable
         return this;
     }
 
+    /// <summary>Starts a host, and waits for its first report. Until then the others do not count on it.</summary>
+    public async Task Add(int host)
+    {
+        await Start(host);
+        await Wait.Until("the hosts hear each other", () => _running.All(one => HearsAll(SetOf(one).Latest)));
+    }
+
     /// <summary>Starts hosts, gives the order to found, and waits until the set has settled.</summary>
     public async Task<PlacedHosts> Found(params int[] hosts)
     {
@@ -121,8 +128,7 @@ internal sealed class PlacedHosts : IAsyncDisposable
     /// <summary>Waits until every running host hears all others, and has nothing to do.</summary>
     public Task Settled() => Wait.Until(
         "the set has settled",
-        () => _running.All(host => SetOf(host).Latest is { State: AutopilotState.Settled } round
-            && round.View.Hosts.Count(one => one.IsLive) == _running.Count),
+        () => _running.All(host => SetOf(host).Latest is { State: AutopilotState.Settled } round && HearsAll(round)),
         () => string.Join("; ", _running.Select(host => SetOf(host).Latest?.Summary)));
 
     public Task Deposit(long amount, int host = 0) =>
@@ -161,6 +167,8 @@ internal sealed class PlacedHosts : IAsyncDisposable
         Assert.True(result.Code == code, $"exit code {result.Code}: {result.Output}{result.Error}");
         return result;
     }
+
+    private bool HearsAll(PlacementRound? round) => round?.View.Hosts.Count(one => one.IsLive) == _running.Count;
 
     private void AddBank(AkkaConfigurationBuilder akka, IConfigurationSection section) => akka.WithRaftShards<Bank>(
         "bank", Accounts.Length, section, request => (request as Deposit)?.Account ?? ((BalanceOf)request).Account);

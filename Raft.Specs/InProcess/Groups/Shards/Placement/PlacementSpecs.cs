@@ -49,7 +49,7 @@ public sealed class PlacementSpecs
         await bank.Deposit(5);
         Assert.Contains("only 2 others run", (await bank.Online(1, "remove", "n2")).Error);
 
-        await bank.Start(3);
+        await bank.Add(3);
         await bank.Online(0, "remove", "n2");
         Assert.Equal((0, 4), (bank.ReplicasOn(2), bank.ReplicasOn(3)));
 
@@ -100,7 +100,7 @@ public sealed class PlacementSpecs
         };
         await bank.Found(0, 1, 2);
         var open = FeedOf(bank.ShardsOf(0).Groups[0], default).CountAsync().AsTask();
-        await bank.Start(3);
+        await bank.Add(3);
         await bank.Online(0, "remove", "n0");
         await bank.Settled();
 
