@@ -20,9 +20,6 @@ internal interface ISuccession
     /// <summary>Whether the group has no past. Then the newest version answers queries before its activation.</summary>
     bool IsNewGroup { get; set; }
 
-    /// <summary>Whether the restored image has shown that the group had no command before it.</summary>
-    bool HasUnusedImage { get; }
-
     /// <summary>The feature level with which a version begins, or 0 for the first one.</summary>
     int LevelOf(int version);
 

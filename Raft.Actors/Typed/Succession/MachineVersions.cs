@@ -38,8 +38,6 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
 
     public bool IsNewGroup { get; set; }
 
-    public bool HasUnusedImage { get; private set; }
-
     private string Name => _all[^1].Machine.GetType().Name;
 
     private MachineClass Answering => IsNewGroup && _active.Core.Steps == 0 ? _all[^1] : _active;
@@ -125,7 +123,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         {
             // A release without the earlier classes has written this image before any command. Only the log counts.
             Use(At(members.Level));
-            (_recorded, HasUnusedImage) = (0, true);
+            _recorded = 0;
         }
 
         // The raft command of 0.4.0 drops the record when it recovers a node, and then the earlier one still holds.
@@ -226,7 +224,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             : $"it has the state of version {number} of {Name}, for which this release has no class. Start a release "
                 + $"that calls Succeeds(version: {number}). That call stays when the old class is deleted");
         Use(version);
-        (_recorded, HasUnusedImage) = (LevelOf(number), false);
+        _recorded = LevelOf(number);
         version.Core.Restore(state);
     }
 

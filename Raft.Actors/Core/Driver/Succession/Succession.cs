@@ -172,7 +172,7 @@ internal sealed class Succession : ICaller
         if (_machine.Known.Count == 1)
         {
             _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
-            return BeginRecords();
+            return RecordOnlyClass() ?? BeginRecords();
         }
 
         if (_machine.Active < Newest && _node.Now >= _lookAt)
@@ -237,6 +237,19 @@ internal sealed class Succession : ICaller
             _activation.Begin(new ActivationOrder(Newest, IsRehearsal: false), this, leader);
     }
 
+    /// <summary>
+    /// A release without the earlier classes has nothing to activate, but a group that it founds must still record its
+    /// class. Otherwise a rollback before the first command would bring an earlier class into use.
+    /// </summary>
+    private RaiseLevel? RecordOnlyClass()
+    {
+        if (LogLevel >= _machine.LevelOf(Newest) || _node.Now < _lookAt || _node.ActingLeader is not { } leader)
+            return null;
+        _lookAt = _node.Now + LookInterval;
+        var level = _activation.LevelOf(Newest);
+        return LogShowsNoPast() && leader.Refuse(level, _node.Now) is null ? new(level) : null;
+    }
+
     private long EndOfEarlierClasses(long index) => Newest == 1 ? 0 : Ledger.LastIndexBelow(
         new FeatureLevel(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)), 0));
 
@@ -274,10 +287,13 @@ internal sealed class Succession : ICaller
     /// that the group has no commands: an unused shard of an earlier release would be activated unasked, and that would
     /// rule out a rollback.
     /// </summary>
-    private bool IsNewGroup()
+    private bool IsNewGroup() => _machine.Active < Newest && Ledger.Log.BaseIndex == 0 && LogShowsNoPast();
+
+    /// <summary>Whether the log has no command, and no member is known to have lacked the newest version.</summary>
+    private bool LogShowsNoPast()
     {
         var (log, level) = (Ledger.Log, _machine.LevelOf(Newest));
-        if (_newUpTo < 0 || _machine.Active == Newest || (log.BaseIndex > 0 && !_machine.HasUnusedImage))
+        if (_newUpTo < 0)
             return false;
         var seen = Math.Max(log.BaseIndex, Math.Min(_newUpTo, _node.Role.Replica.CommitIndex));
         for (var index = seen + 1; index <= log.LastIndex; index++)

@@ -67,6 +67,38 @@ public sealed class RetirementSpecs
     }
 
     [Fact]
+    public void A_group_keeps_the_class_of_its_founding_although_it_has_had_no_command()
+    {
+        using var billing = new BillingCluster(4);
+        billing.Pass(3);
+        var back = billing.Follower;
+        billing.Start(back, 3);
+        billing.Pass(2);
+        billing.Cluster.Wait(back.Group().Client.TakeSnapshot(Limit));
+
+        billing.Start(back, 4);
+        billing.Pass(2);
+
+        Assert.False(back.Group().Stopped.IsCompleted);
+        billing.Send(new V3.Subscribe("ana", new("Oslo"), 5));
+        Assert.Single(billing.Agreed().Subs);
+    }
+
+    [Fact]
+    public void An_unused_group_of_an_earlier_release_can_return_from_one_without_its_class()
+    {
+        using var billing = new BillingCluster(1);
+        billing.Pass(3);
+        billing.RollOut(4);
+        billing.Pass(3);
+
+        billing.RollOut(1);
+
+        billing.Send(new V1.Subscribe("ana", "Oslo", 5));
+        Assert.Equal(1, billing.Read(new V1.Count()));
+    }
+
+    [Fact]
     public void A_node_whose_snapshot_has_the_new_class_still_follows_its_log_to_the_old_one()
     {
         using var billing = new BillingCluster(1);
