@@ -20,7 +20,7 @@ internal static class TestVerb
     private static string[] SideBySide(Size size) =>
     [
         "--", "RunConfiguration.MaxCpuCount=2",
-        $"xUnit.MaxParallelThreads={(size == Size.Ci && TestedProgram.Native is null ? 3 : 4)}",
+        $"xUnit.MaxParallelThreads={(size != Size.Quick && TestedProgram.Native is null ? 3 : 4)}",
     ];
 
     // The copy beside this assembly lacks the packages that this project gets from ASP.NET Core.
@@ -88,7 +88,7 @@ internal static class TestVerb
             "test", PureSpecs, typeof(TestVerb).Assembly.Location, .. selection, "--nologo",
             "--logger", "console;verbosity=minimal",
             "--logger", "trx;LogFileName=specs.trx", "--results-directory", results,
-            .. size != Size.All && !selection.Contains("--") ? SideBySide(size) : [],
+            .. selection.Contains("--") ? [] : SideBySide(size),
         ])
         {
             WorkingDirectory = AppContext.BaseDirectory,

@@ -12,7 +12,7 @@ public sealed class InstallSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task A_console_project_that_references_the_library_runs_the_sample_of_the_manual()
     {
         await _folder.Pack("Raft.Actors");
@@ -40,7 +40,7 @@ public sealed class InstallSpecs : IDisposable
     }
 
     [UnixFact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_installed_tool_runs_the_demo_and_answers_to_its_commands()
     {
         await _folder.Pack("Raft.Host");
