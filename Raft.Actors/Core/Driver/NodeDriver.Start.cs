@@ -85,7 +85,7 @@ internal sealed partial class NodeDriver
             return;
         if (Succession?.WhyLogIsTooOld() is { } tooOld)
         {
-            Stop(tooOld, null);
+            Stop(tooOld, Machines.MissingClassException.Of(tooOld));
             return;
         }
 

@@ -23,6 +23,9 @@ internal static class ShardsHealth
     public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards)
     {
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
+        // Otherwise the rollout would go on, until it has stopped that shard on every host.
+        if (shards.FirstOrDefault(NeedsOtherRelease) is { } stopped)
+            return HealthCheckResult.Unhealthy($"This release cannot run {stopped.Name}. {result.Description}");
         return shards is [{ Placed: { Latest: { NotRebuilt: [_, ..] awaited } round, Settings: var set } }, ..]
             ? HealthCheckResult.Unhealthy(
                 "This host has started empty or with an earlier folder, and waits until all replicas of "
@@ -56,6 +59,10 @@ internal static class ShardsHealth
     internal static bool IsCatchingUp(Serving serving, TimeSpan age) =>
         !serving.Has(Hindrances.Diverged | Hindrances.Repairing)
         && (age < LongestStart || (serving.Has(Hindrances.Behind) && !serving.IsStalled));
+
+    private static bool NeedsOtherRelease(RaftGroup shard) => !shard.Own.IsElsewhere
+        && shard.Stopped.Exception?.InnerException?.GetBaseException()
+            is Machines.MissingClassException or Driver.TooOldException;
 
     /// <summary>Whether the failure of this shard is one of its whole host.</summary>
     private static bool FailsHost(RaftGroup shard) => shard.Stopped.IsCompleted

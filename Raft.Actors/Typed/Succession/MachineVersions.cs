@@ -129,7 +129,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         // The raft command of 0.4.0 drops the record when it recovers a node, and then the earlier one still holds.
         var (inLog, own) = (Math.Max(_recorded, members.Levels.Class), LevelOf(VersionAt(members.Level)));
         if (inLog != own && members.Level >= LevelOf(Known[0]))
-            throw new InvalidDataException(
+            throw MissingClassException.Of(
                 $"the group runs the class of version {Math.Max(1, inLog - TypedBytes.LevelBase)} of {Name}, where "
                 + $"this release would run that of version {VersionAt(members.Level)}. The data is not damaged: "
                 + "start the previous release, and give its class a successor with an unused version");
@@ -219,7 +219,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     public void Restore(Stream image)
     {
         var (number, state) = VersionedImage.Open(image);
-        var version = _all.Find(one => one.Number == number) ?? throw new InvalidDataException(number < Known[0]
+        var version = _all.Find(one => one.Number == number) ?? throw MissingClassException.Of(number < Known[0]
             ? WhyTooOld(LevelOf(number))
             : $"it has the state of version {number} of {Name}, for which this release has no class. Start a release "
                 + $"that calls Succeeds(version: {number}). That call stays when the old class is deleted");
@@ -256,7 +256,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     /// <summary>The log gets a version's level before its first command, so a lower one is of an older class.</summary>
     private ConvertedEntry Open(CommandContext context, ReadOnlyMemory<byte> payload) =>
         context.Level < LevelOf(_all[0].Number)
-            ? throw new InvalidDataException(WhyTooOld(context.Level))
+            ? throw MissingClassException.Of(WhyTooOld(context.Level))
             : ConvertedEntry.Read(payload);
 
     /// <summary>

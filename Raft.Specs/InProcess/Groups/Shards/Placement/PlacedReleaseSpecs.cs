@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
@@ -61,6 +62,45 @@ public sealed class PlacedReleaseSpecs
         await hosts.Settled();
         Assert.Equal([0, 1, 2], hosts.HostsOf(0));
     }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task A_release_that_cannot_run_one_shard_halts_the_rollout(bool hasDeletedClass, bool hasSnapshot)
+    {
+        var isFirst = true;
+        await using var hosts = new PlacedHosts(size: 1, shards: 2)
+        {
+            Services = services => services.AddSingleton(new StrongBox<long>(10)),
+            OtherMachine = (akka, section) => _ = (isFirst, hasDeletedClass) switch
+            {
+                (true, false) => akka.WithRaftShards<TippedCafe>("bank", 2, section, _ => ""),
+                (false, true) => akka.WithRaftShards<Second>("bank", 2, section, _ => ""),
+                _ => akka.WithRaftShards<PricedCafe>("bank", 2, section, _ => ""),
+            },
+        };
+        hosts.Settings["autopilot:replicas"] = "1";
+        await hosts.Found(0);
+        await Shard(1).Client.For<Cafe>().Send<long>(hasDeletedClass ? new Cafe.Sell() : new Cafe.Tip());
+        if (hasSnapshot)
+            await Shard(1).Client.TakeSnapshot(Wait.Limit);
+
+        await hosts.Stop(0);
+        isFirst = false;
+        await hosts.Start(0);
+        await Wait.Until("only the unused shard runs", () =>
+            Shard(1).Stopped.IsCompleted && Shard(2).Link.Serving.IsReady);
+
+        var ready = await ShardsHealth.Ready([Shard(1), Shard(2)]);
+        Assert.Equal(HealthStatus.Unhealthy, ready.Status);
+        Assert.StartsWith("This release cannot run bank-1", ready.Description);
+        Assert.Equal(HealthStatus.Degraded, ShardsHealth.Live([Shard(1), Shard(2)]).Status);
+
+        RaftGroup Shard(int number) => RaftGroups.Get(hosts.SystemOf(0)).Latest($"bank-{number}")!;
+    }
+
+    private sealed class TippedCafe(StrongBox<long> price) : Cafe.WithTips(price.Value);
 
     private sealed class Second : RaftMachine<int>
     {
