@@ -74,8 +74,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         var loads = new HostLoads(set);
         if (WhichCanTakeNone((shard, host) => loads.HasRoom(shard, host.Node)) is [_, ..] full)
             yield return $"There is no room for another replica on {Names(full)}";
-        if (WhichCanTakeNone(HostLoads.CanApply) is [_, ..] older)
-            yield return $"The release on {Names(older)} is too old for another replica, so deploy the present one";
+        if (WhichCanTakeNone(loads.CanApply) is [_, ..] unfit)
+            yield return $"The release on {Names(unfit)} is too old for another replica or has deleted its class, so "
+                + "deploy that of the other hosts";
     }
 
     private List<NodeId> WhichCanTakeNone(Func<ShardView, HostView, bool> canTake) =>

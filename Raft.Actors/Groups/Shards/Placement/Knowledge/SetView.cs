@@ -25,6 +25,9 @@ internal sealed record HostView(HostEntry Entry, HostReport? Report)
     /// <summary>Whether its release has changed the past of any shard.</summary>
     public bool ChangesPast => Report?.Replicas.Any(one => one.Has(ReplicaTraits.ChangedPast)) == true;
 
+    /// <summary>The feature level of the earliest class that its release has.</summary>
+    public int OldestClass => Entry.Classes is [var first, ..] ? first : 0;
+
     /// <summary>Whether nothing waits for it any more.</summary>
     public bool IsGone => IsDead || IsGivenUp;
 }

@@ -17,7 +17,7 @@ internal static class DrainCheck
         var loads = new HostLoads(set);
         foreach (var shard in held.Where(shard => shard.NextVoters.Count <= replicas))
         {
-            var target = others.Where(one => !shard.NextVoters.Contains(one.Node) && HostLoads.MayBeFit(shard, one)
+            var target = others.Where(one => !shard.NextVoters.Contains(one.Node) && loads.MayBeFit(shard, one)
                     && loads.HasRoom(shard, one.Node) && !loads.WouldDiverge(shard, one.Node))
                 .MinBy(one => (loads.ZoneMates(shard.NextVoters, one.Node, host), loads.CountOf(one.Node)));
             if (target is null)

@@ -86,17 +86,22 @@ internal sealed class HostLoads
     public static bool HasFilledUp(ShardView shard, HostView host) =>
         !HasCopy(shard, host.Node) && host.Report?.DiskRoom < shard.Lead!.DiskBytes / 4;
 
-    /// <summary>Whether a host's release can apply the shard's log.</summary>
-    public static bool CanApply(ShardView shard, HostView host) => host.Entry.Levels.Covers(shard.Members.Levels);
+    /// <summary>
+    /// Whether a host's release can apply the shard's log. It must be new enough, and still have the log's class. A
+    /// shard that has just been founded has not recorded its class, but needs none that all its voters lack.
+    /// </summary>
+    public bool CanApply(ShardView shard, HostView host) => host.Entry.Levels.Covers(shard.Members.Levels)
+        && (host.OldestClass <= shard.Members.Level
+            || shard.Members.Voters.All(voter => host.OldestClass <= _set[voter].OldestClass));
 
     /// <summary>Whether it can, and nothing is in the way on its disk.</summary>
-    public static bool IsFit(ShardView shard, HostView host) =>
+    public bool IsFit(ShardView shard, HostView host) =>
         !host.Entry.IsRefused && CanApply(shard, host)
         && (!shard.Replicas.TryGetValue(host.Node, out var replica)
             || (shard.RunsOn(host.Node) && !replica.Has(ReplicaTraits.Differs)));
 
     /// <summary>The same, or its node is only starting, as after each move.</summary>
-    public static bool MayBeFit(ShardView shard, HostView host) =>
+    public bool MayBeFit(ShardView shard, HostView host) =>
         shard.Replicas.GetValueOrDefault(host.Node)?.Has(ReplicaTraits.Starting) == true || IsFit(shard, host);
 
     private int Arrives(ShardView shard, NodeId host)

@@ -209,7 +209,7 @@ internal sealed class PlacementPlan
     /// <summary>Whether a learner can still become a voter. A host that only restarts can.</summary>
     private bool IsUsable(ShardView shard, NodeId learner) =>
         _set[learner] is { IsRemoved: false } host && !shard.Lead!.Silent.Contains(learner)
-        && !shard.Lead.Emptied.Contains(learner) && HostLoads.MayBeFit(shard, host)
+        && !shard.Lead.Emptied.Contains(learner) && _loads.MayBeFit(shard, host)
         && !HostLoads.HasFilledUp(shard, host);
 
     /// <summary>Gives a shard another voter in place of one, or in addition. A surplus voter just leaves.</summary>
@@ -230,13 +230,13 @@ internal sealed class PlacementPlan
             : others.Count == 0 ? new(shard.Index, $"{why}, and there is no other host", otherwise)
             : others.Find(host => _loads.WouldDiverge(shard, host.Node)) is { } edited
                 ? new(shard.Index, $"{why}, and the release on {edited.Node} has changed the past", otherwise)
-            : others.Exists(host => HostLoads.IsFit(shard, host))
+            : others.Exists(host => _loads.IsFit(shard, host))
                 ? new(shard.Index, $"{why}, and no other host has room for it in memory and on its disk", otherwise)
-            : new(shard.Index, $"{why}, and the other hosts have an older release, or keep a stopped copy", otherwise));
+            : new(shard.Index, $"{why}, and the other hosts have the wrong release or keep a stopped copy", otherwise));
         return true;
 
         bool IsStarting(HostView host) =>
-            !host.Report!.IsSteady || (HostLoads.MayBeFit(shard, host) && !HostLoads.IsFit(shard, host));
+            !host.Report!.IsSteady || (_loads.MayBeFit(shard, host) && !_loads.IsFit(shard, host));
     }
 
     private bool Move(ShardView shard, NodeId? from, NodeId? to, string why)

@@ -115,6 +115,21 @@ public sealed class PlacementPlanSpecs
         Assert.Equal(["Moves bank-1 from c to d, because c is being drained"], set.Steps);
     }
 
+    [Theory]
+    [InlineData("d", 0, false)]
+    [InlineData("ad", 0, false)]
+    [InlineData("d", 1002, true)]
+    [InlineData("abcd", 0, true)]
+    public void A_host_without_the_old_class_gets_only_shards_that_do_not_need_it(string hosts, int level, bool gets)
+    {
+        var set = new SetSketch("abcd", "abc").Remove('c');
+        set.Entries[0] = set.Entries[0] with { Members = set.Entries[0].Members.At(new(level, Library: 0)) };
+        foreach (var name in hosts)
+            set.Host(name, host => host with { Entry = host.Entry with { Levels = new(1002, 0), Classes = [1002] } });
+
+        Assert.Equal(gets, set.Steps.Contains("Moves bank-1 from c to d, because c is being drained"));
+    }
+
     [Fact]
     public void A_replica_goes_to_another_zone_and_never_to_a_crowded_one()
     {
