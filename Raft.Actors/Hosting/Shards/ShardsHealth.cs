@@ -24,8 +24,8 @@ internal static class ShardsHealth
     {
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
         // Otherwise the rollout would go on, until it has stopped that shard on every host.
-        if (shards.FirstOrDefault(NeedsOtherRelease) is { } stopped)
-            return HealthCheckResult.Unhealthy($"This release cannot run {stopped.Name}. {result.Description}");
+        if (shards.FirstOrDefault(NeedsOtherRelease) is { } unfit)
+            return HealthCheckResult.Unhealthy($"This release cannot run {unfit.Name}. {result.Description}");
         return shards is [{ Placed: { Latest: { NotRebuilt: [_, ..] awaited } round, Settings: var set } }, ..]
             ? HealthCheckResult.Unhealthy(
                 "This host has started empty or with an earlier folder, and waits until all replicas of "
@@ -60,8 +60,9 @@ internal static class ShardsHealth
         !serving.Has(Hindrances.Diverged | Hindrances.Repairing)
         && (age < LongestStart || (serving.Has(Hindrances.Behind) && !serving.IsStalled));
 
-    private static bool NeedsOtherRelease(RaftGroup shard) => !shard.Own.IsElsewhere
-        && shard.Stopped.Exception?.InnerException?.GetBaseException()
+    private static bool NeedsOtherRelease(RaftGroup shard) => shard.Own.IsElsewhere
+        ? shard.Placed?.Latest?.View is { } set && set.LacksClass(set.Self, set.Shards[shard.Link.Shard!.Index])
+        : shard.Stopped.Exception?.InnerException?.GetBaseException()
             is Machines.MissingClassException or Driver.TooOldException;
 
     /// <summary>Whether the failure of this shard is one of its whole host.</summary>

@@ -163,7 +163,7 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
 
     private void ReadHistory()
     {
-        if (Own?.Sight is { IsElsewhere: true, Entry: { History: not 0 } placed })
+        if (Own is { IsGuest: true, Sight.Entry: { History: not 0 } placed })
         {
             Expect(HistoryIdentity.NameOf(placed.History, placed.Members.Epoch));
             (_seen, IsUnproven) = (null, true);

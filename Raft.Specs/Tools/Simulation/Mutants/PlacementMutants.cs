@@ -42,7 +42,7 @@ internal static class PlacementMutants
         new("an edited release gets more shards", nameof(HostLoads), "&& !WouldDiverge(shard, node)", ""),
         new("a move to a full disk goes on", nameof(PlacementPlan), "&& !HostLoads.HasFilledUp(shard, host)", ""),
         new("an older release gets a replica", nameof(HostLoads), "&& CanApply(shard, host)", ""),
-        new("a release without the class gets a replica", nameof(HostLoads), "<= shard.Members.Level", ">= 0"),
+        new("a release without the class gets a replica", nameof(HostLoads), "&& !_set.LacksClass(host, shard)", ""),
     ];
 
     private static Mutant[] OfAHost =>

@@ -146,6 +146,13 @@ internal sealed class SetView
     /// <summary>Whether a host is no member of any shard, and has erased the replicas that it will erase.</summary>
     public bool IsEmpty(NodeId host) => !Shards.Any(shard => shard.Members.IsMember(host) || IsLeftOver(shard, host));
 
+    /// <summary>
+    /// Whether a host's release has deleted the class that a shard still runs. A shard that has just been founded has
+    /// not recorded its class, but needs none that all its voters lack.
+    /// </summary>
+    public bool LacksClass(HostView host, ShardView shard) => host.OldestClass > shard.Members.Level
+        && shard.Members.Voters.Any(voter => host.OldestClass > this[voter].OldestClass);
+
     /// <summary>Why the replicas of a shard must stay as they are, because they may be evidence; or null.</summary>
     public string? WhyFrozen(ShardView shard)
     {

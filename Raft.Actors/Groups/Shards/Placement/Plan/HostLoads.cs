@@ -86,13 +86,9 @@ internal sealed class HostLoads
     public static bool HasFilledUp(ShardView shard, HostView host) =>
         !HasCopy(shard, host.Node) && host.Report?.DiskRoom < shard.Lead!.DiskBytes / 4;
 
-    /// <summary>
-    /// Whether a host's release can apply the shard's log. It must be new enough, and still have the log's class. A
-    /// shard that has just been founded has not recorded its class, but needs none that all its voters lack.
-    /// </summary>
-    public bool CanApply(ShardView shard, HostView host) => host.Entry.Levels.Covers(shard.Members.Levels)
-        && (host.OldestClass <= shard.Members.Level
-            || shard.Members.Voters.All(voter => host.OldestClass <= _set[voter].OldestClass));
+    /// <summary>Whether a host's release can apply the shard's log.</summary>
+    public bool CanApply(ShardView shard, HostView host) =>
+        host.Entry.Levels.Covers(shard.Members.Levels) && !_set.LacksClass(host, shard);
 
     /// <summary>Whether it can, and nothing is in the way on its disk.</summary>
     public bool IsFit(ShardView shard, HostView host) =>

@@ -100,6 +100,35 @@ public sealed class PlacedReleaseSpecs
         RaftGroup Shard(int number) => RaftGroups.Get(hosts.SystemOf(0)).Latest($"bank-{number}")!;
     }
 
+    [Fact]
+    public async Task Hosts_without_the_class_get_no_replica_and_forward_its_requests()
+    {
+        var hasClass = true;
+        await using var hosts = new PlacedHosts(size: 4, shards: 2)
+        {
+            Services = services => services.AddSingleton(new StrongBox<long>(10)),
+            OtherMachine = (akka, section) => _ = hasClass
+                ? akka.WithRaftShards<PricedCafe>("bank", 2, section, _ => "")
+                : akka.WithRaftShards<Second>("bank", 2, section, _ => ""),
+        };
+        await hosts.Found(0, 1, 2);
+        await ShardOn(2).Client.For<Cafe>().Send(new Cafe.Sell());
+        await ShardOn(2).Client.For<Cafe>().Read(new Cafe.Takings());
+
+        hasClass = false;
+        await hosts.Add(3);
+        await hosts.Reports("The release on n3 is too old for another replica or has deleted its class");
+        Assert.StartsWith("This release cannot run bank-1", (await ShardsHealth.Ready([ShardOn(3)])).Description);
+        Assert.Equal([0, 1, 2], hosts.HostsOf(0));
+
+        await hosts.Stop(2);
+        await hosts.Add(2);
+        Assert.True(ShardOn(2).Stopped.IsFaulted);
+        await Wait.Until("another member serves", () => ServingHealth.ReachesMajority(ShardOn(2)));
+
+        RaftGroup ShardOn(int host) => RaftGroups.Get(hosts.SystemOf(host)).Latest("bank-1")!;
+    }
+
     private sealed class TippedCafe(StrongBox<long> price) : Cafe.WithTips(price.Value);
 
     private sealed class Second : RaftMachine<int>
