@@ -138,7 +138,8 @@ internal sealed class Detour(Func<OwnNode?> latest, IActorRef gateway, Transport
         if (mayLeave && Chosen is not null)
             return SendAway(call, Chosen.Node);
         if ((Own is null ? "this process has no node of the group" : Own.EndedBecause) is { } reason)
-            return Requests.Refusal(call, mayLeave ? $"no other member serves, and {reason}" : reason);
+            return Requests.Refusal(
+                call, mayLeave && Own?.HasOthers != false ? $"no other member serves, and {reason}" : reason);
         if (IsUnproven && call.Request is ClientCommand or OpenSession)
             return Requests.Refusal(call, Own!.IsPlacedElsewhere
                 ? "the shard is on other hosts, and none of them serves now"

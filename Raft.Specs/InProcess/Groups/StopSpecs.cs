@@ -54,6 +54,20 @@ public sealed class StopSpecs : IAsyncLifetime
             () => new ReplicatedContainers(client).Lock("door").Acquire().WaitAsync(DiskNode.MaxWait));
     }
 
+    [Fact]
+    public async Task A_call_that_arrives_before_the_news_of_that_end_gets_the_same_reason()
+    {
+        _node.Start("snapshots.connection-string = \"\"");
+        var reason = $"this node has stopped: {await _node.ReasonOfEnd()}";
+        var detour = new Actors.Client.Detour(
+            () => _node.Group.Own, _node.System.DeadLetters, Actors.Node.Transport.Of(_node.System));
+        detour.FollowRestart();
+
+        var answer = detour.Send(new ClientCall(1, new ClientCommand(new byte[1]), 0, true), mayLeave: true);
+
+        Assert.Equal(new CommandAnswer.NotCommitted(reason), answer);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
