@@ -148,6 +148,9 @@ internal enum ReplicaTraits
 
     /// <summary>Its own replay differs from its past.</summary>
     ChangedPast = 1 << 9,
+
+    /// <summary>It has no snapshot since the last activation, so a copy of it still needs an earlier class.</summary>
+    EarlierClass = 1 << 10,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

@@ -13,6 +13,9 @@ namespace Raft.Actors.Driver;
 internal sealed record ReplicaFacts(
     NodeStatus Status, long History, long MembersIndex, bool IsUnverified, long MemoryBytes, long DiskBytes)
 {
+    /// <inheritdoc cref="ReplicaTraits.EarlierClass"/>
+    public bool NeedsEarlierClass { get; private init; }
+
     public static ReplicaFacts Of(INodeState node, NodeStatus status)
     {
         var (account, image) = (node.Memory.Account, node.Role.Replica.Snapshot?.SizeBytes ?? 0);
@@ -21,6 +24,9 @@ internal sealed record ReplicaFacts(
         return new(
             status, node.Ledger.History?.Id ?? 0, node.Ledger.ConfigurationIndex, node.Replay.IsPending,
             account[MemoryShare.State] + account.Tolerated + (status.StateBytes is null ? log : 0),
-            (2 * Math.Max(image, status.StateBytes ?? 0)) + log);
+            (2 * Math.Max(image, status.StateBytes ?? 0)) + log)
+        {
+            NeedsEarlierClass = node.Succession?.NeedsEarlierClass == true,
+        };
     }
 }

@@ -50,6 +50,9 @@ internal sealed class Succession : ICaller
     /// </summary>
     public int StoredVersion => Newest > 1 ? _machine.VersionAt(_latest()?.Snapshot.Configuration.Level ?? 0) : 0;
 
+    /// <inheritdoc cref="ReplicaTraits.EarlierClass"/>
+    public bool NeedsEarlierClass => Newest > 1 && StoredVersion < _machine.VersionAt(LogLevel);
+
     /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
     public IReadOnlyList<int>? Classes => ClassesOf(_machine);
 

@@ -65,6 +65,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
             | If(status?.Serving.Has(Hindrances.OtherDisk) == true, ReplicaTraits.OtherDisk)
             | If(hasChanged, ReplicaTraits.ChangedPast)
+            | If(Facts?.NeedsEarlierClass == true, ReplicaTraits.EarlierClass)
             | If(IsUnjoined, ReplicaTraits.Unjoined)
             | If(isStarting || Facts?.IsUnverified == true, ReplicaTraits.Unverified)
             | If(differs || Stage == NodeStage.Refused, ReplicaTraits.Differs);

@@ -147,10 +147,12 @@ internal sealed class SetView
     public bool IsEmpty(NodeId host) => !Shards.Any(shard => shard.Members.IsMember(host) || IsLeftOver(shard, host));
 
     /// <summary>
-    /// Whether a host's release has deleted the class that a shard still runs. A shard that has just been founded has
-    /// not recorded its class, but needs none that all its voters lack.
+    /// Whether a host's release has deleted the class that a shard runs, or whose data its leader would still send. A
+    /// shard that has just been founded has not recorded its class, but needs none that all its voters lack.
     /// </summary>
-    public bool LacksClass(HostView host, ShardView shard) => host.OldestClass > shard.Members.Level
+    public bool LacksClass(HostView host, ShardView shard) =>
+        (host.OldestClass > shard.Members.Level
+            || (shard.Leader is { } leader && shard.Replicas[leader].Has(ReplicaTraits.EarlierClass)))
         && shard.Members.Voters.Any(voter => host.OldestClass > this[voter].OldestClass);
 
     /// <summary>Why the replicas of a shard must stay as they are, because they may be evidence; or null.</summary>

@@ -127,7 +127,13 @@ public sealed class PlacementPlanSpecs
         foreach (var name in hosts)
             set.Host(name, host => host with { Entry = host.Entry with { Levels = new(1002, 0), Classes = [1002] } });
 
-        Assert.Equal(gets, set.Steps.Contains("Moves bank-1 from c to d, because c is being drained"));
+        Assert.Equal(gets, Moves());
+
+        // The leader has no snapshot since the activation.
+        set.Replicas('a', replica => replica with { Traits = replica.Traits | ReplicaTraits.EarlierClass });
+        Assert.Equal(hosts == "abcd", Moves());
+
+        bool Moves() => set.Steps.Contains("Moves bank-1 from c to d, because c is being drained");
     }
 
     [Fact]
