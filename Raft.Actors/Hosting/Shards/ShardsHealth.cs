@@ -25,7 +25,9 @@ internal static class ShardsHealth
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
         // Otherwise the rollout would go on, until it has stopped that shard on every host.
         if (shards.FirstOrDefault(NeedsOtherRelease) is { } unfit)
-            return HealthCheckResult.Unhealthy($"This release cannot run {unfit.Name}. {result.Description}");
+            return HealthCheckResult.Unhealthy(
+                $"This release cannot run {unfit.Name}, because it is too old or has deleted that shard's class. "
+                + $"Deploy the release that ran it last. {result.Description}");
         return shards is [{ Placed: { Latest: { NotRebuilt: [_, ..] awaited } round, Settings: var set } }, ..]
             ? HealthCheckResult.Unhealthy(
                 "This host has started empty or with an earlier folder, and waits until all replicas of "
