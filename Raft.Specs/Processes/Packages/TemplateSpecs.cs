@@ -76,9 +76,11 @@ public sealed partial class TemplateSpecs : IDisposable
             written.EnsureSuccessStatusCode();
             await Until("the library's telemetry arrives", () => collector.Paths.Count == 2);
 
-            cluster.Type("kill leader");
+            // On a busy machine the leader changes, and its successor can be announced before the kill is.
+            var killed = Leader();
+            cluster.Type($"kill node-{killed}");
             await Until("another node leads", () =>
-                cluster.Output.Split("is killed") is [_, var then] && Leads().IsMatch(then));
+                cluster.Output.Contains("is killed", StringComparison.Ordinal) && Leader() != killed);
 
             await Wait.Until("the write is there", async () =>
             {
