@@ -6,6 +6,7 @@ namespace Raft.Specs.Docs;
 
 /// <summary>A newcomer follows the README and the tutorial outside the clone, with the packed packages.</summary>
 [Collection("processes")]
+[Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed partial class TutorialSpecs : IDisposable
 {
     private readonly UserFolder _folder = new();
@@ -14,7 +15,6 @@ public sealed partial class TutorialSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_sample_of_the_README_can_be_pasted_and_keeps_its_bookings()
     {
         var blocks = Blocks("README.md");
@@ -38,7 +38,6 @@ public sealed partial class TutorialSpecs : IDisposable
 
     [ShellTheory]
     [InlineData("Raft.Actors/docs/tutorial.md")]
-    [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_tutorial_works_as_written(string page)
     {
         await Install("Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Specs/TestKit");

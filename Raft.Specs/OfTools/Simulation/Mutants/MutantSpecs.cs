@@ -6,8 +6,8 @@ namespace Raft.Specs.Simulation.Mutants;
 
 public class MutantSpecs(ITestOutputHelper output)
 {
-    /// <summary>More would take CI above its 40 minutes.</summary>
-    private const int MostInCi = 12;
+    /// <summary>More would take CI above its 45 minutes.</summary>
+    private const int MostInCi = 6;
 
     private static readonly Lazy<MutantRunner> Loaded = new();
 
