@@ -58,11 +58,13 @@ internal sealed class Succession : ICaller
 
     /// <summary>
     /// Whether a restart would replay commands without a record of their effects. That lasts until the log has the
-    /// level for records, and then until this node's snapshot is complete, which can take minutes.
+    /// level for records, and then until this node's snapshot is complete, which can take minutes. Before that level,
+    /// compacted entries count only while an older member remains, because an unused group may never reach it.
     /// </summary>
     public bool WouldReplayUnrecorded => Ledger.Configuration.Levels.Covers(Records)
         ? EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0)
-        : _node.Settings.LibraryLevel >= Records.Library && HasCommandsUpTo(Ledger.Log.LastIndex);
+        : _node.Settings.LibraryLevel >= Records.Library
+            && (KeepsCommandsUpTo(Ledger.Log.LastIndex) || (Ledger.Log.BaseIndex > 0 && WithoutRecords().Count > 0));
 
     /// <summary>See <see cref="Activation.Symptom"/>.</summary>
     public Symptom? Symptom => _activation.Symptom;
@@ -276,10 +278,11 @@ internal sealed class Succession : ICaller
     /// Whether the log may have a command up to an index. Compacted entries are assumed to. A group that this
     /// version has founded usually has none before it records effects, and then needs no snapshot.
     /// </summary>
-    private bool HasCommandsUpTo(long end)
+    private bool HasCommandsUpTo(long end) => Ledger.Log.BaseIndex > 0 || KeepsCommandsUpTo(end);
+
+    private bool KeepsCommandsUpTo(long end)
     {
-        var log = Ledger.Log;
-        var hasSome = log.BaseIndex > 0;
+        var (log, hasSome) = (Ledger.Log, false);
         for (var at = log.BaseIndex + 1; at <= end && !hasSome; at++)
             hasSome = log[at].Kind == EntryKind.Command;
         return hasSome;

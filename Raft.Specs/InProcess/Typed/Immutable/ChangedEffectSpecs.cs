@@ -81,6 +81,23 @@ public sealed class ChangedEffectSpecs
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_snapshot_of_an_unused_group_is_reported_only_beside_older_members(bool areOthersOld)
+    {
+        using var cluster = areOthersOld ? new RaftTestCluster(StartOld) : Start(_ => new Till("", Run));
+        cluster.Pass(3);
+        var follower = cluster.Follower();
+        cluster.Snapshot(follower);
+
+        cluster.Restart(follower, node => node.Start("till", () => new Till("", Run)));
+        cluster.Pass(10);
+
+        var status = cluster.Wait(follower.Group().Client.Status(DiaryCluster.Limit));
+        Assert.Equal(areOthersOld, status.Symptoms.Any(one => one.Code == ProblemCode.EffectsUnrecorded));
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
