@@ -23,8 +23,9 @@ internal static class ShardsHealth
     public static async Task<HealthCheckResult> Ready(IReadOnlyList<RaftGroup> shards)
     {
         var result = Combine(shards, await Task.WhenAll(shards.Select(Ready)).ConfigureAwait(false));
-        // Otherwise the rollout would go on, until it has stopped that shard on every host.
-        if (shards.FirstOrDefault(NeedsOtherRelease) is { } unfit)
+        // Otherwise the rollout would go on, until it has stopped that shard on every host. Only placement knows
+        // whether a replica still counts: without it, this may be the leftover copy of a shard that has moved.
+        if (shards is [{ Placed: not null }, ..] && shards.FirstOrDefault(NeedsOtherRelease) is { } unfit)
             return HealthCheckResult.Unhealthy(
                 $"This release cannot run {unfit.Name}, because it is too old or has deleted that shard's class. "
                 + $"Deploy the release that ran it last. {result.Description}");
