@@ -28,6 +28,8 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
         await FrozenMachineSpecs.AssertTheSetOpens(folder);
         await FrozenMachineSpecs.AssertTheEarlierSetActivates(folder);
+        await FrozenServiceSpecs.AssertTheServiceOpens(folder);
+        await FrozenServiceSpecs.AssertThePlacedSetOpens(folder);
         await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);

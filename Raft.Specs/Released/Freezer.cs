@@ -34,6 +34,9 @@ internal static class Freezer
         Type[] used = [typeof(Errands), typeof(Appointments), typeof(Scribe)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), used), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "set"), typeof(FrozenSet), typeof(Tally)), folder);
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "service"), typeof(FrozenService)), folder);
+        await ProductBuild.Run(
+            build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), typeof(Tally)), folder);
 
         // Locks belong to a running node.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))

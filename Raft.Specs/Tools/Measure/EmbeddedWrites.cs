@@ -52,8 +52,6 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
 
     private static bool IsOurs(string library) => library == Own || library == Release.Last.Version;
 
-    private static string SettingsOf(string library) => library == "0.5.0" ? Hosted : Hosted + HostedSystem.Ticks;
-
     private static async Task<string> Build(string library, string folder)
     {
         var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure");
@@ -136,7 +134,9 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
     }
 
     private GroupProcesses Start(string library, int groups, string load) => IsOurs(library)
-        ? new(groups, $"{SettingsOf(library)}\ntyped = {(load == Callers.Typed ? "on" : "off")}", _programs[library])
+        ? new(
+            groups, $"{Hosted}{HostedSystem.Ticks}\ntyped = {(load == Callers.Typed ? "on" : "off")}",
+            _programs[library])
         : new(_programs[library], library, groups);
 
     /// <summary>Prints medians. Each ratio is of runs in a row, because the speed of the machine changes.</summary>

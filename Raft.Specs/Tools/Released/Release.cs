@@ -26,6 +26,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         new("0.3.0", 4, "a6b58b0"),
         new("0.4.0", 5, "2eca4b23"),
         new("0.5.0", 5, "b95dcc6c"),
+        new("0.6.0", 5, "dd4e3aae"),
     ];
 
     /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>

@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
+using Raft.Actors.Protocol;
+using Raft.Specs.Host;
+using Raft.Specs.Processes;
+
+namespace Raft.Specs.Released;
+
+/// <summary>Continues from what <see cref="FrozenService"/> and <see cref="FrozenPlacement"/> wrote.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class FrozenServiceSpecs
+{
+    public static TheoryData<string> Versions => Release.Since("0.6.0");
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public Task Logins_stay_valid_and_the_stored_digests_notice_only_a_changed_handler(string version) =>
+        AssertTheServiceOpens(Release.Of(version).Folder);
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public Task A_placed_set_that_has_grown_has_its_writes_on_every_host(string version) =>
+        AssertThePlacedSetOpens(Release.Of(version).Folder);
+
+    internal static async Task AssertTheServiceOpens(string frozen)
+    {
+        var cookie = await File.ReadAllTextAsync(Path.Combine(frozen, FrozenService.Cookie));
+        foreach (var price in (long[])[10, 12])
+        {
+            using var folder = TempFolder.Create("frozen");
+            Folders.Copy(Path.Combine(frozen, FrozenService.Folder), folder);
+            await using var service = await FrozenService.Start(folder, price);
+            var group = RaftGroups.Get(service.Services.GetRequiredService<ActorSystem>()).Find(FrozenService.Group)!;
+
+            Assert.Equal(FrozenService.User, await service.WithKeys(keys => keys.Unprotect(cookie)));
+            Assert.Equal(6 * price, await service.Client.Send(new FrozenService.Sell()));
+            await Wait.Until("only the changed price is reported", () =>
+                group.Problems().Any(problem => problem.Code == ProblemCode.ReplayDiffers) == (price != 10));
+        }
+    }
+
+    internal static async Task AssertThePlacedSetOpens(string frozen)
+    {
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenPlacement.Folder), folder);
+        int[] ports = [.. Enumerable.Range(0, FrozenPlacement.Hosts).Select(_ => FreePort.Next())];
+        var members = string.Join(',', ports.Select((port, host) => $"n{host}=127.0.0.1:{port}"));
+        var settings = Path.Combine(folder, "appsettings.json");
+        await File.WriteAllTextAsync(settings, """{ "raft": { "autopilot": { "enabled": true, "replicas": 3 } } }""");
+        for (var host = 0; host < ports.Length; host++)
+        {
+            var moved = await Cli.Run(
+                "move", "--group", FrozenPlacement.Name, "--members", members, "--config", settings,
+                "--set", $"raft:node=n{host}", "--data", Path.Combine(folder, $"n{host}"));
+            Assert.True(moved.Code == 0, moved.Error);
+        }
+
+        await using var set = new FrozenPlacement(folder, ports);
+        await set.GrowTo(ports.Length);
+        await set.Settled();
+
+        for (var shard = 1; shard <= FrozenPlacement.Shards; shard++)
+        {
+            for (var host = 0; host < ports.Length; host++)
+                Assert.Equal((11 * shard) + host + 1, await set.Client(host, shard).Send(new Tally.Add(1)));
+        }
+    }
+}
