@@ -38,7 +38,7 @@ internal static class GroupHealth
 
     /// <summary>The problems of a shard that runs on other hosts.</summary>
     public static IReadOnlyList<GroupProblem> ProblemsElsewhere(this RaftGroup shard) =>
-        shard.Judge.Of(shard.Link.Health.BesideNode, shard.Own.Sight?.Entry?.Members ?? ClusterConfiguration.Empty);
+        shard.Judge.Of(shard.Link.Health.BesideNode, shard.Own.Location?.Entry?.Members ?? ClusterConfiguration.Empty);
 
     /// <summary>The last status that the node has shown, with what has happened since.</summary>
     public static NodeStatus KnownStatus(this RaftGroup group)

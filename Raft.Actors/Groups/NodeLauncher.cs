@@ -44,7 +44,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Clock = MachineClock.Of(system),
             Random = new Random(),
         };
-        if (system.Settings.Setup.Get<NodeSurroundings>() is { HasValue: true } test)
+        if (system.Settings.Setup.Get<NodeEnvironment>() is { HasValue: true } test)
             setup = test.Value.Adjust(setup);
         setup = recipe.Adjust?.Invoke(setup) ?? setup;
         const string frame = "akka.remote.dot-netty.tcp.maximum-frame-size";
@@ -99,7 +99,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Factory = FactoryOf(setup.Group, settings, setup.Machine),
             Work = last?.Link.Work ?? new(),
             Shard = setup.Settings.Shard,
-            Sight = setup.Settings.Sight,
+            Location = setup.Settings.Location,
             Release = recipe.Release,
             Health = new(time) { Certificates = recipe.Certificates ?? certificates },
             ListData = ListData,

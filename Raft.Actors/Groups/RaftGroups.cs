@@ -43,7 +43,7 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly NodeLauncher _launcher;
     private readonly ShardCounts _counts;
-    private readonly SetDoubts _doubts;
+    private readonly EmptyShardFacts _doubts;
     private readonly Lazy<ShardKeeper> _keeper;
     private readonly DestroyedGroups _destroyed = new();
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
@@ -57,7 +57,7 @@ public sealed class RaftGroupsExtension : IExtension
     {
         (_system, _launcher, _counts) = (system, new(system), new(system));
         _keeper = new(() => new(system, Latest));
-        _doubts = new SetDoubts(system, _groups.ContainsKey);
+        _doubts = new EmptyShardFacts(system, _groups.ContainsKey);
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);

@@ -32,7 +32,7 @@ internal static class NodeChecks
         if (group.IsNewBesideHistory())
             return HealthCheckResult.Degraded(why, data: codes);
         var waits = group is { Stopped.IsCompleted: false, Autopilot: not null }
-            && group.Link.Serving.Has(Hindrances.NoLeader);
+            && group.Link.Serving.Has(Blockers.NoLeader);
         return HealthCheckResult.Unhealthy(waits ? $"{why} Autopilot: {group.Autopilot}" : why, data: codes);
 
         string Describe(GroupProblem problem) =>

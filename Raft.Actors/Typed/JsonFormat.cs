@@ -125,14 +125,14 @@ internal sealed class JsonFormat
             || contract.Properties.Any(member => member.CustomConverter is not null)),
         this);
 
-    /// <summary>The problems of the <see cref="DoubtfulTypes"/> in some types, as sentences.</summary>
-    public IEnumerable<string> DoubtsAbout(params Type[] types)
+    /// <summary>The problems of the <see cref="RiskyTypes"/> in some types, as sentences.</summary>
+    public IEnumerable<string> RisksOf(params Type[] types)
     {
         var seen = new Dictionary<Type, string>();
         Array.ForEach(types, type => Check(type, TypeNames.Show(type), seen));
         foreach (var (type, place) in seen.Where(one => Nullable.GetUnderlyingType(one.Key) is null))
         {
-            if (DoubtfulTypes.ProblemOf(_options.GetTypeInfo(type)) is { } problem)
+            if (RiskyTypes.ProblemOf(_options.GetTypeInfo(type)) is { } problem)
                 yield return $"{place} is a {TypeNames.Show(type)}, which {problem}";
         }
 

@@ -94,8 +94,8 @@ internal sealed class NodeVerb : Verb
         if (line.GetValue(_check))
         {
             await CheckData(plan, log);
-            if (StoppedNode.Of(plan).Doubt() is { } doubt)
-                log.Line(LogEventId.AkkaWarning, $"{plan.Host.Node} would found no cluster: {doubt}");
+            if (StoppedNode.Of(plan).Veto() is { } veto)
+                log.Line(LogEventId.AkkaWarning, $"{plan.Host.Node} would found no cluster: {veto}");
             var http = plan.Host.Http;
             log.Line(LogEventId.CouldStart,
                 $"{plan.Host.Node} could start: clients on {new IPEndPoint(http.Address, http.Port)}, "

@@ -23,7 +23,7 @@ internal sealed class ClassicConsole : CourseConsole
         log.Plain("[*] Recovering logs...");
     }
 
-    protected override IEnumerable<string> Recovered(NodePicture node)
+    protected override IEnumerable<string> Recovered(TurnRecord node)
     {
         var host = IPAddress.IsLoopback(_clients.Host) ? "localhost" : $"{_clients.Host}";
         var timeout = _electionTimeout.TotalSeconds.ToString("0.0##", CultureInfo.InvariantCulture);
@@ -31,7 +31,7 @@ internal sealed class ClassicConsole : CourseConsole
         yield return $"[*] Server started on ('{host}', {_clients.Port}) with timeout {timeout} seconds";
     }
 
-    protected override IEnumerable<string> Turned(NodePicture before, NodePicture now)
+    protected override IEnumerable<string> Turned(TurnRecord before, TurnRecord now)
     {
         var asksForVotes = now is { Role: NodeRole.Candidate, IsPreVote: false } or { Role: NodeRole.Leader };
         if (asksForVotes && before.Term != now.Term)

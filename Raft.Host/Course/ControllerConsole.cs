@@ -10,14 +10,14 @@ namespace Raft.Host.Course;
 /// <param name="keyCase">How the fields of an entry are written.</param>
 internal sealed class ControllerConsole(NodeLog log, EntryKeyCase keyCase) : CourseConsole(log)
 {
-    protected override IEnumerable<string> Recovered(NodePicture node) =>
+    protected override IEnumerable<string> Recovered(TurnRecord node) =>
     [
         $"Current Term is: {node.Term}",
         $"Current Entries are: {Entries(node, after: 0)}",
         $"Current State is: {RoleOf(node).ToString().ToLowerInvariant()}",
     ];
 
-    protected override IEnumerable<string> Turned(NodePicture before, NodePicture now)
+    protected override IEnumerable<string> Turned(TurnRecord before, TurnRecord now)
     {
         if (!now.IsPreVote && (now.Term, now.Role) != (before.Term, before.Role))
         {
@@ -33,9 +33,9 @@ internal sealed class ControllerConsole(NodeLog log, EntryKeyCase keyCase) : Cou
     }
 
     /// <summary>The course has no pre-vote: a node is a follower until its election begins.</summary>
-    private static NodeRole RoleOf(NodePicture node) => node.IsPreVote ? NodeRole.Follower : node.Role;
+    private static NodeRole RoleOf(TurnRecord node) => node.IsPreVote ? NodeRole.Follower : node.Role;
 
-    private string Entries(NodePicture node, long after)
+    private string Entries(TurnRecord node, long after)
     {
         var entries = node.Tail.Where(entry => entry.Index > after).Select(ControllerEntry.Of);
         return $"[{string.Join(", ", entries.OfType<ControllerEntry>().Select(entry => entry.ToJson(keyCase)))}]";

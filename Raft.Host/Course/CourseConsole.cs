@@ -15,7 +15,7 @@ internal abstract class CourseConsole(NodeLog log) : INodeObserver, IAsyncDispos
 {
     private const int MostTurns = 1000;
 
-    private readonly Channel<NodePicture> _turns = Channel.CreateBounded<NodePicture>(
+    private readonly Channel<TurnRecord> _turns = Channel.CreateBounded<TurnRecord>(
         new BoundedChannelOptions(MostTurns) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
 
     private readonly CancellationTokenSource _ending = new();
@@ -33,9 +33,9 @@ internal abstract class CourseConsole(NodeLog log) : INodeObserver, IAsyncDispos
 
     /// <summary>Begins to print when the node has recovered.</summary>
     /// <param name="getState">Returns the current state of the node; null while it does not answer.</param>
-    public void Begin(Func<CancellationToken, Task<NodePicture?>> getState) => _writing = Task.Run(async () =>
+    public void Begin(Func<CancellationToken, Task<TurnRecord?>> getState) => _writing = Task.Run(async () =>
     {
-        NodePicture? before;
+        TurnRecord? before;
         while ((before = await getState(_ending.Token)) is null)
         {
             // Each call waits up to its own time limit.
@@ -52,7 +52,7 @@ internal abstract class CourseConsole(NodeLog log) : INodeObserver, IAsyncDispos
         }
     });
 
-    public void TurnEnded(NodePicture picture)
+    public void TurnEnded(TurnRecord picture)
     {
         if (_next is { IsWatched: true } next)
             next.TurnEnded(picture);
@@ -75,10 +75,10 @@ internal abstract class CourseConsole(NodeLog log) : INodeObserver, IAsyncDispos
 
     /// <summary>The first lines.</summary>
     /// <param name="node">The node when it has recovered.</param>
-    protected abstract IEnumerable<string> Recovered(NodePicture node);
+    protected abstract IEnumerable<string> Recovered(TurnRecord node);
 
     /// <summary>The lines of a turn.</summary>
     /// <param name="before">The node before it.</param>
     /// <param name="now">The node after it.</param>
-    protected abstract IEnumerable<string> Turned(NodePicture before, NodePicture now);
+    protected abstract IEnumerable<string> Turned(TurnRecord before, TurnRecord now);
 }

@@ -31,7 +31,7 @@ internal sealed class CourseNode(CourseSettings settings, RaftSettings raft, Nod
 
     public void Open(
         RaftGroup group, StoreService store, Func<NodeId?> lastLeader,
-        Func<CancellationToken, Task<NodePicture?>> getState, TimeSpan timeout)
+        Func<CancellationToken, Task<TurnRecord?>> getState, TimeSpan timeout)
     {
         if (settings.Controller.Enabled)
             _controller = OpenController(

@@ -49,7 +49,7 @@ internal sealed class CourseStore(StoreService service, string protocol, TimeSpa
     public Task Record(IPAddress from, string request, bool isRead) => Serve(
         from, request, caller =>
         {
-            caller.Require(isRead ? Demand.ReadAll : Demand.Admin);
+            caller.Require(isRead ? AccessRequest.ReadAll : AccessRequest.Admin);
             caller.Note?.Change = isRead ? null : request;
             return Task.FromResult<KeyValueReply>(new KeyValueReply.Missing());
         },

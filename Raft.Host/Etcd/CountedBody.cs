@@ -12,7 +12,7 @@ namespace Raft.Host.Etcd;
 /// <param name="body">The body.</param>
 /// <param name="share">Returns the call's part of the memory.</param>
 /// <param name="edge">Refuses the call.</param>
-internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share, CallEdge edge)
+internal sealed class CountedBody(PipeReader body, Func<MemoryBudget.Share> share, CallPipeline edge)
     : PipeReader, IRequestBodyPipeFeature
 {
     private MemoryBudget.Share? _share;

@@ -29,7 +29,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
 
     private static readonly string[] GrpcPaths = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/grpc.health.v1."];
 
-    private readonly CallEdge _edge;
+    private readonly CallPipeline _edge;
     private readonly HealthCalls _health;
     private readonly Action<ServiceBinderBase> _bind;
     private Dictionary<string, RequestDelegate> _methods = [];
@@ -48,7 +48,7 @@ internal sealed class EtcdApi : IOtherApi, IServiceMethodProvider<EtcdApi>
         TimeSpan maxTimeout, Func<long>? diskBytes = null, ClientUrls? clients = null, bool peersHaveTls = false)
     {
         var calls = new EtcdCalls(cluster, monitor, service, timeout, maxTimeout);
-        (_edge, _health) = (new CallEdge(calls), new HealthCalls(monitor, service));
+        (_edge, _health) = (new CallPipeline(calls), new HealthCalls(monitor, service));
         var maintenance = new MaintenanceCalls(calls, diskBytes);
         var members = new ClusterCalls(
             calls, clients ?? new ClientUrls(users, "", () => monitor.Nodes.Pages), peersHaveTls ? "https" : "http");

@@ -64,7 +64,7 @@ internal sealed class EtcdCalls(
     }
 
     /// <summary>The node, for a call that only administrators may send.</summary>
-    public IRunningNode Admin(ServerCallContext call) => service.NodeFor(CallerOf(call), Demand.Admin);
+    public IRunningNode Admin(ServerCallContext call) => service.NodeFor(CallerOf(call), AccessRequest.Admin);
 
     /// <summary>Whether this node has a leader.</summary>
     public async Task<bool> HasLeader(ServerCallContext call) =>

@@ -9,7 +9,7 @@ namespace Raft.Host.Etcd;
 /// <summary>Serves the methods of etcd's API over gRPC.</summary>
 /// <param name="methods">Gets the methods.</param>
 /// <param name="edge">What each call passes.</param>
-internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, CallEdge edge) : ServiceBinderBase
+internal sealed class GrpcBinder(ServiceMethodProviderContext<EtcdApi> methods, CallPipeline edge) : ServiceBinderBase
 {
     private static readonly WriteOptions WithTrailers = new(WriteFlags.BufferHint);
 

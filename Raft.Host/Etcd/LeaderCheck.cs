@@ -16,7 +16,7 @@ internal sealed class LeaderCheck(EtcdCalls calls)
     private RefusalException NoLeader =>
         calls.Service.NotServing() ?? RefusalException.Of(new KeyValueReply.Unavailable("No leader."));
 
-    private bool IsLeaderless => calls.Service.Serving.Has(Hindrances.NoLeaderForLong);
+    private bool IsLeaderless => calls.Service.Serving.Has(Blockers.NoLeaderForLong);
 
     /// <summary>Refuses a call if the node has no leader.</summary>
     public async Task Before(IMethod method, ServerCallContext call)

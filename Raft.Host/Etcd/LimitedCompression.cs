@@ -7,7 +7,7 @@ namespace Raft.Host.Etcd;
 /// <summary>A compression of gRPC whose messages have a limit also when they are inflated.</summary>
 /// <param name="inner">The compression.</param>
 /// <param name="edge">Refuses a call.</param>
-internal sealed class LimitedCompression(ICompressionProvider inner, CallEdge edge) : ICompressionProvider
+internal sealed class LimitedCompression(ICompressionProvider inner, CallPipeline edge) : ICompressionProvider
 {
     public string EncodingName => inner.EncodingName;
 

@@ -24,7 +24,7 @@ internal sealed class LongResponseWriter
 
     /// <summary>Writes a response. No other write of the call may be in progress.</summary>
     public static async Task Write(
-        ILongResponse response, ServerCallContext call, CallEdge edge, CancellationToken cancel)
+        ILongResponse response, ServerCallContext call, CallPipeline edge, CancellationToken cancel)
     {
         var context = call.GetHttpContext();
         var writer = new LongResponseWriter(context.Response.BodyWriter, cancel);

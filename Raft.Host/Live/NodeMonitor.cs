@@ -63,8 +63,8 @@ internal sealed class NodeMonitor : IDisposable
     public DemoNetwork? Network { get; }
 
     /// <summary>Returns the node's state; null if it does not answer in time.</summary>
-    public Func<CancellationToken, Task<NodePicture?>> Picture { get; private set; } = _ =>
-        Task.FromResult<NodePicture?>(null);
+    public Func<CancellationToken, Task<TurnRecord?>> Picture { get; private set; } = _ =>
+        Task.FromResult<TurnRecord?>(null);
 
     /// <summary>Adds the observers to a node's setup.</summary>
     public NodeSetup Adjust(NodeSetup setup)

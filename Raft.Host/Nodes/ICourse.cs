@@ -45,5 +45,5 @@ internal interface ICourseNode : IAsyncDisposable
     /// <exception cref="RaftConfigException">Another process took a port after the check.</exception>
     void Open(
         RaftGroup group, StoreService store, Func<NodeId?> lastLeader,
-        Func<CancellationToken, Task<NodePicture?>> getState, TimeSpan timeout);
+        Func<CancellationToken, Task<TurnRecord?>> getState, TimeSpan timeout);
 }

@@ -73,9 +73,9 @@ internal sealed record StoppedNode(string Group, string Folder, RaftSettings Raf
     public bool HasData() => Own().Exists(one => one.Kind == StoredKind.Data);
 
     /// <summary>Why a node of the store would found no cluster if it started now, or null.</summary>
-    public string? Doubt() => Raft.IgnoresOtherData || HasData()
+    public string? Veto() => Raft.IgnoresOtherData || HasData()
         ? null
-        : FolderDoubt.Of(Group, Raft.Node, [.. Stored(), .. DataFolder.Beside(Folder, Name, Group)]);
+        : EmptyNodeCheck.Of(Group, Raft.Node, [.. Stored(), .. DataFolder.Beside(Folder, Name, Group)]);
 
     /// <summary>Reads the settings as the application's host does: files, then variables, then arguments.</summary>
     /// <param name="group">The group's name.</param>

@@ -40,7 +40,7 @@ internal sealed class AuditNote(string method, string path)
     public string Path => path;
 
     /// <summary>What the request touches; null while nothing was checked.</summary>
-    public Demand? Demand { get; set; }
+    public AccessRequest? AccessRequest { get; set; }
 
     /// <summary>What it changes besides keys, in words: users, quotas, leases.</summary>
     public string? Change { get; set; }
@@ -89,14 +89,14 @@ internal sealed class AuditTrail(AuditLog log) : IDisposable
             < 500 => AuditOutcome.Refused,
             _ => AuditOutcome.Failed,
         };
-        var isDue = note.HasLine ? outcome == AuditOutcome.Denied : (note.Demand, note.Change) != (null, null);
+        var isDue = note.HasLine ? outcome == AuditOutcome.Denied : (note.AccessRequest, note.Change) != (null, null);
         return isDue ? Add(caller, status, outcome) : Task.CompletedTask;
     }
 
     private async Task Add(Caller caller, int? status, string outcome)
     {
         var (note, from) = (caller.Note!, caller.From ?? IPAddress.None);
-        var isServedRead = outcome == AuditOutcome.Done && note is { Change: null, Demand.IsRead: true };
+        var isServedRead = outcome == AuditOutcome.Done && note is { Change: null, AccessRequest.IsRead: true };
         if ((isServedRead && !log.Reads) || (caller.Access is null && !_unauthenticated.Allows(from)))
             return;
         await log.Add(new AuditLine(
@@ -105,10 +105,10 @@ internal sealed class AuditTrail(AuditLog log) : IDisposable
             from.IsIPv4MappedToIPv6 ? from.MapToIPv4().ToString() : from.ToString(),
             note.Method,
             Short(note.Path),
-            Short(note.Change ?? note.Demand?.Writes),
+            Short(note.Change ?? note.AccessRequest?.Writes),
             status,
             outcome,
-            Read: note.Demand?.Reads));
+            Read: note.AccessRequest?.Reads));
     }
 
     private static string? Short(string? text) => text?.Length > MaxTextLength ? text[..MaxTextLength] + "…" : text;

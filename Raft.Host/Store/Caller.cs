@@ -20,7 +20,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     private MemoryBudget.Share? _memory, _stream;
     private OpenCall? _open;
-    private Demand _demand = Demand.Token;
+    private AccessRequest _demand = AccessRequest.Token;
     private bool _isOver, _hasSentCommand;
 
     public IPAddress? From => from;
@@ -68,16 +68,16 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     /// <summary>Describes the request for the audit log, and checks it.</summary>
     /// <exception cref="RefusalException">The client may not send it.</exception>
-    public Access Require(Demand demand)
+    public Access Require(AccessRequest demand)
     {
         _demand = demand;
-        Note?.Demand = demand;
+        Note?.AccessRequest = demand;
         return Check(demand);
     }
 
     /// <summary>Checks the rights that the client has now.</summary>
     /// <exception cref="RefusalException">It lacks one, or the node does not serve its store.</exception>
-    public Access Check(Demand demand)
+    public Access Check(AccessRequest demand)
     {
         var identities = service.Identities;
         if ((Granted ?? identities.Find(shown)) is not { } access)
@@ -115,7 +115,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     }
 
     /// <summary>Whether the rights at the last check are enough for a part of the response.</summary>
-    public bool Allows(Demand demand) => Access is { } access && demand.Denial(access) is null;
+    public bool Allows(AccessRequest demand) => Access is { } access && demand.Denial(access) is null;
 
     /// <summary>
     /// Makes this a call that may stay open for days. It ends when the node stops, and when the client loses what it
@@ -142,7 +142,7 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
 
     /// <summary>Checks a request that stays open, records it now, and checks it again until it ends.</summary>
     /// <exception cref="RefusalException">The client may not send it.</exception>
-    public async Task Open(Demand demand)
+    public async Task Open(AccessRequest demand)
     {
         Require(demand);
         KeepOpen().Hold(demand);
@@ -239,7 +239,8 @@ internal sealed class Caller(StoreService service, Credentials shown, IPAddress?
     /// The status shows no data, and the state that serves a request for keys checks its rights itself. But
     /// it would take a client with a login for one without, so that client should try another node.
     /// </summary>
-    private bool IsSafeWithoutUsers(Demand demand) => demand == Demand.Token || demand == Demand.Members
+    private bool IsSafeWithoutUsers(AccessRequest demand) =>
+        demand == AccessRequest.Token || demand == AccessRequest.Members
         || (demand.IsForStore && !demand.IsWatch && shown is (null, null));
 
     private RefusalException RefusalOf(long bytes) =>

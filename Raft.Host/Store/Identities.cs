@@ -45,8 +45,8 @@ internal sealed class Identities(AccessTokens tokens, UserView users)
     };
 
     /// <summary>Whether a client for which <see cref="Find"/> found no rights may send a request anyway.</summary>
-    public bool IsPublic(Demand demand, Credentials shown) =>
-        demand == Demand.Members && shown.Token is null && (HasPublicMembers || !HasRightsInSettings);
+    public bool IsPublic(AccessRequest demand, Credentials shown) =>
+        demand == AccessRequest.Members && shown.Token is null && (HasPublicMembers || !HasRightsInSettings);
 
     /// <summary>Why <see cref="Find"/> found no rights.</summary>
     public RefusalException RefusalOf(Credentials shown) =>

@@ -82,7 +82,7 @@ internal sealed class OpenCalls : IDisposable
 internal sealed class OpenCall(Credentials shown, Action<OpenCall> leave, CancellationToken disconnected) : IDisposable
 {
     private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(disconnected);
-    private readonly HashSet<Demand> _held = [];
+    private readonly HashSet<AccessRequest> _held = [];
     private volatile RefusalException? _reason;
     private Access? _checked;
     private bool _isOver;
@@ -96,14 +96,14 @@ internal sealed class OpenCall(Credentials shown, Action<OpenCall> leave, Cancel
     public RefusalException? Reason => _reason;
 
     /// <summary>Whether the call does something of a kind.</summary>
-    public bool Holds(Func<Demand, bool> kind)
+    public bool Holds(Func<AccessRequest, bool> kind)
     {
         lock (_held)
             return _held.Any(kind);
     }
 
     /// <summary>Ends the call as soon as its client may no longer do this.</summary>
-    public void Hold(Demand demand)
+    public void Hold(AccessRequest demand)
     {
         lock (_held)
         {
@@ -113,7 +113,7 @@ internal sealed class OpenCall(Credentials shown, Action<OpenCall> leave, Cancel
     }
 
     /// <summary>The call no longer does this.</summary>
-    public void Release(Demand demand)
+    public void Release(AccessRequest demand)
     {
         lock (_held)
             _held.Remove(demand);

@@ -31,7 +31,7 @@ internal sealed partial class StoreService
         Caller caller, string key, long? revision, Freshness freshness, TimeSpan timeout)
     {
         var keys = KeyRange.Of(key);
-        caller.Require(Demand.Of("read", Right.Read, keys));
+        caller.Require(AccessRequest.Of("read", Right.Read, keys));
         if (revision is { } past)
         {
             var read = await ReadRange(caller, new RangeRead(keys) { Revision = past }, freshness, timeout);
@@ -48,7 +48,7 @@ internal sealed partial class StoreService
     public async Task<KeyPage> List(
         Caller caller, KeyValueQuery.List page, long? revision, Freshness freshness, TimeSpan timeout)
     {
-        var access = caller.Require(Demand.Filtered("list", KeyRange.Prefix(page.Prefix)));
+        var access = caller.Require(AccessRequest.Filtered("list", KeyRange.Prefix(page.Prefix)));
         for (var tries = 1; ; tries++)
         {
             try
@@ -76,7 +76,7 @@ internal sealed partial class StoreService
     public async Task<KeyValueReply> Write(Caller caller, KeyWrite write, TimeSpan timeout)
     {
         var access = caller.Require(
-            Demand.Of(write.Value is null ? "delete" : "put", Right.Write, KeyRange.Of(write.Key)));
+            AccessRequest.Of(write.Value is null ? "delete" : "put", Right.Write, KeyRange.Of(write.Key)));
         var place = OwnPlace(access, write.Place);
         var reply = await (write.MayFollow is null
             ? WriteAt(write, write.IfIndex, place, timeout, caller.Cancel)
@@ -89,7 +89,7 @@ internal sealed partial class StoreService
     /// <summary>The part of a range that has its first keys, for a delete, and whether more keys follow.</summary>
     public async Task<(KeyRange Keys, bool More)> FirstKeys(Caller caller, KeyRange keys, int limit, TimeSpan timeout)
     {
-        caller.Require(Demand.Of("delete", Right.Write, keys));
+        caller.Require(AccessRequest.Of("delete", Right.Write, keys));
         var read = new RangeRead(keys) { KeysOnly = true, Limit = limit + 1L };
         var found = (await ReadRange(caller, read, Latest, timeout)).Result.Items;
         return found.Count > limit ? (keys.Before(found.Skip(limit).First().Key.ToArray()), true) : (keys, false);
@@ -98,7 +98,7 @@ internal sealed partial class StoreService
     /// <summary>Opens a session, and returns its id.</summary>
     public async Task<long> OpenSession(Caller caller, TimeSpan timeout)
     {
-        caller.Require(Demand.WriteSome);
+        caller.Require(AccessRequest.WriteSome);
         return Expect<KeyValueReply.Opened>(await _store.OpenSession(timeout, caller.Cancel)).Session;
     }
 

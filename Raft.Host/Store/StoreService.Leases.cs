@@ -14,7 +14,7 @@ internal sealed partial class StoreService
     /// <summary>Creates a lease. An id of 0 lets the store choose one.</summary>
     public async Task<KeyValueReply.Leased> Grant(Caller caller, long id, TimeSpan timeToLive, TimeSpan timeout)
     {
-        caller.Require(Demand.WriteSome);
+        caller.Require(AccessRequest.WriteSome);
         var granted = Expect<KeyValueReply.Leased>(await _store.Grant(id, timeToLive, timeout, caller.Cancel));
         caller.Note?.Change = $"grant lease {granted.Lease.Id:x}";
         Answered(granted.Revision);
@@ -25,7 +25,7 @@ internal sealed partial class StoreService
     public async Task<long> Revoke(Caller caller, long id, TimeSpan timeout)
     {
         caller.Note?.Change = $"revoke lease {id:x}";
-        if (caller.Require(Demand.WriteSome).Everywhere >= Right.Write)
+        if (caller.Require(AccessRequest.WriteSome).Everywhere >= Right.Write)
             return Answered(Expect<KeyValueReply.Done>(await _store.Revoke(id, timeout, caller.Cancel)).Revision);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < timeout;)
         {
@@ -42,7 +42,7 @@ internal sealed partial class StoreService
     /// <summary>Reads a lease; null if there is none. For its keys the client must be able to read all.</summary>
     public async Task<LeaseState?> ReadLease(Caller caller, long id, bool withKeys, TimeSpan timeout)
     {
-        var access = caller.Require(Demand.ReadSome);
+        var access = caller.Require(AccessRequest.ReadSome);
         var reply = await caller.ReadWithMemory(
             () => _store.ReadLease(id, withKeys, timeout, caller.Cancel),
             read => (read as KeyValueReply.Leased)?.Lease.Keys.Sum(key => (long)key.Length + ResultSize.ItemBytes) ?? 0,
@@ -58,7 +58,7 @@ internal sealed partial class StoreService
     /// <summary>The ids of all leases.</summary>
     public async Task<IReadOnlyList<long>> ReadLeases(Caller caller, TimeSpan timeout)
     {
-        caller.Require(Demand.ReadSome);
+        caller.Require(AccessRequest.ReadSome);
         return await caller.ReadWithMemory(
             async () => Expect<KeyValueReply.Leases>(await _store.ReadLeases(timeout, caller.Cancel)).Ids,
             ids => ids.Count * 4L * sizeof(long), timeout);
@@ -68,7 +68,7 @@ internal sealed partial class StoreService
     public async Task<Renewals> OpenRenewals(Caller caller)
     {
         caller.Note?.Change = "renew leases";
-        await caller.Open(Demand.WriteSome);
+        await caller.Open(AccessRequest.WriteSome);
         return new Renewals(this, caller);
     }
 
@@ -78,7 +78,7 @@ internal sealed partial class StoreService
         var reply = await _store.ReadKeysOf(lease, timeout, caller.Cancel);
         if (reply is KeyValueReply.Rejected { Problem: StoreProblem.NoSuchLease })
             return null;
-        var (found, access) = (Expect<KeyValueReply.Leased>(reply), caller.Check(Demand.WriteSome));
+        var (found, access) = (Expect<KeyValueReply.Leased>(reply), caller.Check(AccessRequest.WriteSome));
         return found.Lease.Keys.All(key => access.May(Right.Write, KeyRange.Of(key)))
             ? found.Revision
             : throw new RefusalException(Refusal.Forbidden, $"{access.Who} may not write all keys of the lease.");
@@ -96,12 +96,12 @@ internal sealed partial class StoreService
         /// <summary>Renews a lease. Returns its TTL, or zero if it has ended.</summary>
         public async Task<TimeSpan> Renew(long lease, TimeSpan timeout)
         {
-            var access = caller.Check(Demand.WriteSome);
+            var access = caller.Check(AccessRequest.WriteSome);
             // Many callers share one command, so the leader cannot check their rights.
             if (access == Access.Open && service.Identities is { Problem: not null, IsOpenAtLeader: false })
             {
                 await service.SeeAnswered(caller, timeout);
-                access = caller.Check(Demand.WriteSome);
+                access = caller.Check(AccessRequest.WriteSome);
             }
 
             if (access.Everywhere < Right.Write && !IsChecked(lease, access))

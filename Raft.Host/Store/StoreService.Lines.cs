@@ -31,7 +31,7 @@ internal sealed partial class StoreService
         Caller caller, ReadOnlyMemory<byte> name, long lease, ReadOnlyMemory<byte>? value, TimeSpan timeout)
     {
         var line = LineOf(name);
-        var demand = Demand.Of("enter", Right.Write, line);
+        var demand = AccessRequest.Of("enter", Right.Write, line);
         caller.Require(demand);
         using var changes = new WatchSession(_watches, caller, Responses.MostOfOne);
         caller.KeepOpen().Hold(demand);
@@ -77,7 +77,7 @@ internal sealed partial class StoreService
     public async Task<long> Leave(Caller caller, ReadOnlyMemory<byte> key, long? created, TimeSpan timeout)
     {
         var delete = new Operation.Delete(KeyRange.Of(key));
-        caller.Require(Demand.Of(Transaction.Of(delete)));
+        caller.Require(AccessRequest.Of(Transaction.Of(delete)));
         while (true)
         {
             var (now, revision) = await ReadRange(caller, new RangeRead(delete.Keys), Latest, timeout);
@@ -94,7 +94,7 @@ internal sealed partial class StoreService
         Caller caller, ReadOnlyMemory<byte> key, long created, Operation operation, TimeSpan timeout)
     {
         // The condition tells a client nothing that it could not learn by writing the key.
-        caller.Require(Demand.Of(Transaction.Of(operation)));
+        caller.Require(AccessRequest.Of(Transaction.Of(operation)));
         return (await Write(caller, new Transaction([CreatedAt(key, created)], [operation], []), null, timeout)).Result;
     }
 
@@ -111,7 +111,7 @@ internal sealed partial class StoreService
         Caller caller, ReadOnlyMemory<byte> name, TimeSpan timeout)
     {
         var line = LineOf(name);
-        var demand = Demand.Of(Demand.Observe, Right.Read, line);
+        var demand = AccessRequest.Of(AccessRequest.Observe, Right.Read, line);
         await caller.Open(demand);
         using var changes = new WatchSession(_watches, caller, Responses.MostOfOne);
         for (KeyVersion? sent = null; ;)

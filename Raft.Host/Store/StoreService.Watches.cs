@@ -18,7 +18,7 @@ internal sealed partial class StoreService
     /// <summary>Opens a stream for any number of watches. Dispose it.</summary>
     public WatchSession OpenWatches(Caller caller)
     {
-        caller.Require(Demand.Token);
+        caller.Require(AccessRequest.Token);
         return new WatchSession(_watches, caller, Responses.MostOfOne);
     }
 
@@ -30,7 +30,7 @@ internal sealed partial class StoreService
     /// <param name="timeout">How long a node that has just started may need to catch up.</param>
     public async Task<Watcher> Watch(WatchSession session, long id, WatchFilter filter, long? after, TimeSpan timeout)
     {
-        var (caller, demand) = (session.Caller, Demand.Of(Demand.Watch, Right.Read, filter.Keys));
+        var (caller, demand) = (session.Caller, AccessRequest.Of(AccessRequest.Watch, Right.Read, filter.Keys));
         Watcher watch;
         try
         {
@@ -54,7 +54,7 @@ internal sealed partial class StoreService
     public async Task<(WatchSession Session, Watcher Watch)> WatchReadable(
         Caller caller, WatchFilter filter, long after, TimeSpan timeout)
     {
-        var demand = Demand.Filtered(Demand.Watch, filter.Keys);
+        var demand = AccessRequest.Filtered(AccessRequest.Watch, filter.Keys);
         if (caller.Require(demand) == Access.Open)
             await SeeAnswered(caller, timeout);
         var session = new WatchSession(_watches, caller, Responses.MostOfOne);
@@ -76,7 +76,7 @@ internal sealed partial class StoreService
     /// of the end, which may have no change; or the end itself.
     /// </summary>
     /// <exception cref="RefusalException">The node cannot read now. The client may try another one.</exception>
-    public async Task<WatchNews> PassGap(WatchSession session, WatchNews ended)
+    public async Task<WatchUpdate> PassGap(WatchSession session, WatchUpdate ended)
     {
         if (ended.EndedBy is not null || _watches.GapAfter(ended.UpTo) is null)
             return ended;
@@ -95,7 +95,7 @@ internal sealed partial class StoreService
     public async Task<(IEnumerable<KeyVersion> Items, long Revision)> ReadWatched(
         Caller caller, KeyRange keys, TimeSpan timeout)
     {
-        var access = caller.Check(Demand.Filtered(Demand.Watch, keys));
+        var access = caller.Check(AccessRequest.Filtered(AccessRequest.Watch, keys));
         var (all, revision) = await ReadRange(caller, new RangeRead(keys), new(ReadConsistency.Stale), timeout);
         return (
             all.Items.Where(item => Utf8.IsValid(item.Key.Span) && access.May(Right.Read, KeyRange.Of(item.Key))),

@@ -9,8 +9,8 @@ namespace Raft.Host.Store;
 
 /// <summary>
 /// The store as clients see it, under all protocols. Only this class has the store. Each method describes its request
-/// as a <see cref="Demand"/>, checks it, and reserves the memory of the response. It returns the result, or throws a
-/// <see cref="RefusalException"/>.
+/// as an <see cref="AccessRequest"/>, checks it, and reserves the memory of the response. It returns the result, or
+/// throws a <see cref="RefusalException"/>.
 /// </summary>
 internal sealed partial class StoreService : IDisposable
 {
@@ -100,7 +100,7 @@ internal sealed partial class StoreService : IDisposable
     }
 
     /// <summary>The node, for a client that has a right.</summary>
-    public IRunningNode NodeFor(Caller caller, Demand demand)
+    public IRunningNode NodeFor(Caller caller, AccessRequest demand)
     {
         caller.Require(demand);
         return _node;
@@ -110,7 +110,7 @@ internal sealed partial class StoreService : IDisposable
     /// <param name="isWatch">Whether the request also needs a node that gets the next changes.</param>
     public RefusalException? NotServing(bool isWatch = false) =>
         _node.Divergence is { StopsServing: true } found ? new(Refusal.Diverged, found.ToString())
-        : Serving is var now && now.Has(Hindrances.Removed) ? new(Refusal.Removed, WhyStalled(now))
+        : Serving is var now && now.Has(Blockers.Removed) ? new(Refusal.Removed, WhyStalled(now))
         : isWatch && now.IsStalled ? new(Refusal.Stalled, WhyStalled(now))
         : null;
 
@@ -130,7 +130,7 @@ internal sealed partial class StoreService : IDisposable
     /// </summary>
     public async Task<(ulong Hash, long Revision)> HashOfKeys(Caller caller, long revision)
     {
-        caller.Require(Demand.ReadAll);
+        caller.Require(AccessRequest.ReadAll);
         await SeeAnswered(caller);
         await _watches.Reach(revision, MaxLag, caller.Cancel);
         caller.CheckAgain();                    // the node may have got its users meanwhile
@@ -144,7 +144,7 @@ internal sealed partial class StoreService : IDisposable
     /// <summary>Reads a range. A stale read includes all that this node has answered before.</summary>
     public Task<KeyValueReply.Ranged> Read(Caller caller, RangeRead range, Freshness freshness, TimeSpan timeout)
     {
-        caller.Require(Demand.Of("read", Right.Read, range.Keys));
+        caller.Require(AccessRequest.Of("read", Right.Read, range.Keys));
         return freshness.Consistency == ReadConsistency.Stale
             ? ReadStale(caller, range, freshness, timeout)
             : ReadRange(caller, range, freshness, timeout);
@@ -159,7 +159,7 @@ internal sealed partial class StoreService : IDisposable
     public Task<KeyValueReply.Executed> Execute(
         Caller caller, Transaction transaction, TimeSpan timeout, SessionPlace? place = null, bool mayBeStale = false)
     {
-        var access = caller.Require(Demand.Of(transaction));
+        var access = caller.Require(AccessRequest.Of(transaction));
         caller.Reserve(RequestSize.Of(transaction));
         return transaction.HasWrites
             ? Write(caller, transaction, OwnPlace(access, place), timeout)
@@ -170,7 +170,7 @@ internal sealed partial class StoreService : IDisposable
     public async Task<long> Compact(Caller caller, long revision, TimeSpan timeout)
     {
         caller.Note?.Change = $"compact {revision}";
-        caller.Require(Demand.WriteAll);
+        caller.Require(AccessRequest.WriteAll);
         await _node.CatchUp(timeout, caller.Cancel);
         var isNew = revision > _watches.OrderedCompaction;
         var reply = await _store.Compact(revision, timeout, caller.Cancel);

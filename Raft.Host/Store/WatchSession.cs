@@ -17,7 +17,7 @@ internal sealed class WatchSession : IDisposable
 
     private readonly WatchEngine _engine;
     private readonly WatchGroup _group;
-    private readonly Dictionary<Watcher, Demand> _demands = [];
+    private readonly Dictionary<Watcher, AccessRequest> _demands = [];
     private readonly Func<long, bool> _reserve;
     private readonly long _mostBytes;
     private TaskCompletionSource? _due;
@@ -47,7 +47,7 @@ internal sealed class WatchSession : IDisposable
     /// <param name="filter">What it wants.</param>
     /// <param name="after">The last revision that its client does not want; null to begin now.</param>
     /// <param name="demand">What the client must stay allowed to do; null if it never sees the changes.</param>
-    public Watcher Add(long id, WatchFilter filter, long? after, Demand? demand = null)
+    public Watcher Add(long id, WatchFilter filter, long? after, AccessRequest? demand = null)
     {
         Caller.GrowStream(BytesOf(filter));
         Watcher? watch;
@@ -86,26 +86,26 @@ internal sealed class WatchSession : IDisposable
     /// <param name="watch">The watch.</param>
     /// <param name="after">The revision after which it continues.</param>
     /// <param name="missed">Its only change before that, or null.</param>
-    public WatchNews Continue(Watcher watch, long after, ItemChange? missed)
+    public WatchUpdate Continue(Watcher watch, long after, ItemChange? missed)
     {
         lock (_engine)
             _engine.Continue(watch, after);
         if (missed is not { } change || !watch.Filter.Wants(change))
-            return new WatchNews(watch, [], after);
-        var news = new WatchNews(watch, [change], after) { Bytes = watch.Filter.SizeOf(change) };
+            return new WatchUpdate(watch, [], after);
+        var news = new WatchUpdate(watch, [change], after) { Bytes = watch.Filter.SizeOf(change) };
         Caller.Charge(news.Bytes);
         return Checked(news);
     }
 
     /// <summary>One step of the next watch; null if it found nothing. Call <see cref="Wait"/> then.</summary>
     /// <exception cref="RefusalException">The client has lost a right.</exception>
-    public WatchNews? TryNext()
+    public WatchUpdate? TryNext()
     {
         Caller.Cancel.ThrowIfCancellationRequested();
         _lackingBytes = 0;
         if (!_hasWaitedForMemory)
             Caller.Charge(0);
-        WatchNews? news;
+        WatchUpdate? news;
         lock (_engine)
             news = _engine.Next(_group, _reserve);
         if (news is null && _hasWaitedForMemory)
@@ -116,7 +116,7 @@ internal sealed class WatchSession : IDisposable
     }
 
     /// <summary>Waits for the next news.</summary>
-    public async Task<WatchNews> Next()
+    public async Task<WatchUpdate> Next()
     {
         while (true)
         {
@@ -172,7 +172,8 @@ internal sealed class WatchSession : IDisposable
     private static long BytesOf(WatchFilter filter) =>
         WatchBytes + (2L * (filter.Keys.Start.Length + (filter.Keys.End?.Length ?? 0)));
 
-    private static WatchNews Readable(WatchNews news, Access access) => access.May(Right.Read, news.Watch.Filter.Keys)
+    private static WatchUpdate Readable(WatchUpdate news, Access access) =>
+        access.May(Right.Read, news.Watch.Filter.Keys)
         ? news
         : news with
         {
@@ -180,7 +181,7 @@ internal sealed class WatchSession : IDisposable
                 change => access.May(Right.Read, KeyRange.Of(change.Either.ToVersion(withValue: false).Key)))],
         };
 
-    private WatchNews Checked(WatchNews news) =>
+    private WatchUpdate Checked(WatchUpdate news) =>
         _demands.TryGetValue(news.Watch, out var demand) ? Readable(news, Caller.Check(demand)) : news;
 
     private bool Reserve(long bytes)

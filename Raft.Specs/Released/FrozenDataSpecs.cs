@@ -94,7 +94,13 @@ public sealed class FrozenDataSpecs
         var present = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Protocol", file)).ToHashSet();
 
         foreach (var release in Release.Frozen.Where(one => one.Level > 0 && File.Exists(one.File(file))))
-            Assert.DoesNotContain(File.ReadLines(release.File(file)), line => !present.Contains(line));
+            Assert.DoesNotContain(File.ReadLines(release.File(file)), line => !present.Contains(Renamed(line)));
+
+        // The line beside the bytes has the names of internal types and members, which are no part of the format.
+        static string Renamed(string line) => new System.Text.StringBuilder(line)
+            .Replace(" Hindrances = ", " Blockers = ").Replace(" Doubt = ", " Veto = ")
+            .Replace(" Witness = ReplayWitness ", " Digest = ReplayDigest ").Replace("ShardOrder {", "ReplicaRequest {")
+            .ToString();
     }
 
     /// <summary>

@@ -83,7 +83,7 @@ public static class RaftReplay
 
     private static RaftReplayReport Compare(string group, ReplayCheck check, EntryLog log)
     {
-        if (check.Witness.Index < check.First)
+        if (check.Digest.Index < check.First)
             return new(1, 0, 0);
         if (!check.IsPossibleWith(log))
             throw new RaftReplayException($"The log of {group} lacks its last entries. Copy a stopped node's folder.");
@@ -93,7 +93,7 @@ public static class RaftReplay
                 $"This release changes the past of {group}: {difference}. Give the changed command a new Version, or "
                 + "the machine a successor.");
         var commands = log.Slice(check.First, int.MaxValue, long.MaxValue)
-            .Count(entry => entry.Index <= check.Witness.Index && entry.Kind == EntryKind.Command);
+            .Count(entry => entry.Index <= check.Digest.Index && entry.Kind == EntryKind.Command);
         return new(1, commands, check.ComparesState ? 1 : 0);
     }
 }

@@ -14,11 +14,11 @@ internal static class ActivityApi
         if (await GroupSite.Reader.Timeout(context) is null)
             return;
         var leader = await GroupPolls.Of(site.Group).Leader.Latest(context.RequestAborted);
-        var agenda = site.Machine?.Last.Agenda;
+        var work = site.Machine?.Last.PendingWork;
         await ContentsApi.Send(context, new JsonObject
         {
-            ["timers"] = agenda?.TimerCount,
-            ["effects"] = agenda?.Effects.Count,
+            ["timers"] = work?.TimerCount,
+            ["effects"] = work?.Effects.Count,
             ["failingEffects"] = leader?.FailingEffects,
             ["leader"] = leader is null ? null : new JsonObject
             {

@@ -28,18 +28,18 @@ internal sealed class ContentsApi
         ("GET", "/v1/state", (site, context) => OfMachine(site, context, "path", (machine, asked) =>
             new StatePages(machine).At(RequestReader.Target(context)["path"] ?? "", asked.From, asked.Count))),
         ("GET", "/v1/timers", (site, context) => OfMachine(site, context, "", (machine, asked) =>
-            AgendaLists.Timers(machine, site.Group.Link.ClockMs, asked))),
+            PendingWorkLists.Timers(machine, site.Group.Link.ClockMs, asked))),
         ("GET", "/v1/commands", Commands),
         ("GET", "/v1/commands/{index}", CommandList.SendOne),
         ("GET", "/v1/effects", Effects),
-        ("POST", "/v1/effects/retry", (site, context) => EffectOrders.Serve(site, context, EntryCause.Tick)),
-        ("POST", "/v1/effects/give-up", (site, context) => EffectOrders.Serve(site, context, EntryCause.Effect)),
-        ("POST", "/v1/effects/{id}/retry", (site, context) => AgendaLists.Order(site, context, EntryCause.Tick)),
-        ("DELETE", "/v1/effects/{id}", (site, context) => AgendaLists.Order(site, context, EntryCause.Effect)),
-        ("GET", "/v1/failures", MachineOrdersApi.Failures),
-        ("DELETE", "/v1/failures", MachineOrdersApi.Dismiss),
-        ("GET", "/v1/clock", MachineOrdersApi.Clock),
-        ("POST", "/v1/clock/reset", MachineOrdersApi.ResetClock),
+        ("POST", "/v1/effects/retry", (site, context) => EffectRequests.Serve(site, context, EntryCause.Tick)),
+        ("POST", "/v1/effects/give-up", (site, context) => EffectRequests.Serve(site, context, EntryCause.Effect)),
+        ("POST", "/v1/effects/{id}/retry", (site, context) => PendingWorkLists.Order(site, context, EntryCause.Tick)),
+        ("DELETE", "/v1/effects/{id}", (site, context) => PendingWorkLists.Order(site, context, EntryCause.Effect)),
+        ("GET", "/v1/failures", AdminRequestsApi.Failures),
+        ("DELETE", "/v1/failures", AdminRequestsApi.Dismiss),
+        ("GET", "/v1/clock", AdminRequestsApi.Clock),
+        ("POST", "/v1/clock/reset", AdminRequestsApi.ResetClock),
         ("GET", "/v1/journal/ids", Ids),
         ("GET", "/v1/journal/events", (site, context) => OfId(site, context, journal => journal.Events)),
         ("GET", "/v1/journal/snapshots", (site, context) => OfId(site, context, journal => journal.Snapshots)),
@@ -131,7 +131,7 @@ internal sealed class ContentsApi
         GroupSite site, HttpContext context, string other, Func<MachineCore, ListRequest, ListPart?> read)
     {
         if (await Begin(site, context, "machine", other) is { } asked)
-            await InBackground(context, asked, () => read(AgendaLists.MachineOf(site), asked));
+            await InBackground(context, asked, () => read(PendingWorkLists.MachineOf(site), asked));
     }
 
     private async Task OfId(

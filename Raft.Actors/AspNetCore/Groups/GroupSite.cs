@@ -36,7 +36,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
 
     /// <summary>The members, and this process's node unless that only stands for a placed shard.</summary>
     public IEnumerable<NodeId> Members => MemberClients.Of(group).Members.Members.Keys
-        .Union(group.Own.Sight is { IsElsewhere: true, Entry.History: not 0 } ? [] : [Self]);
+        .Union(group.Own.Location is { IsElsewhere: true, Entry.History: not 0 } ? [] : [Self]);
 
     /// <summary>The <c>RaftMachine</c> of this process's node; null for other kinds, and without a state.</summary>
     public MachineCore? Machine => CoreOf(group);
@@ -69,7 +69,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
 
     public override bool SeesState(HttpContext context) => isAdmin;
 
-    public override Task<NodePicture?> Picture(CancellationToken cancel) => GroupNode.PictureOf(client, cancel);
+    public override Task<TurnRecord?> Picture(CancellationToken cancel) => GroupNode.PictureOf(client, cancel);
 
     // A status does not carry the version of its process.
     public override StatusBody StatusOf(HttpContext context, NodeStatus status) => status.Node == Self

@@ -19,7 +19,7 @@ internal sealed class MemberEvents(RaftGroup group, NodeFeed feed, bool isAdmin)
 
     private async Task Follow(NodeId node, Func<FeedFrame, Task> send, CancellationToken cancel)
     {
-        for (NodePicture? before = null; ; await Task.Delay(Interval, cancel))
+        for (TurnRecord? before = null; ; await Task.Delay(Interval, cancel))
         {
             var member = await GroupPolls.Of(group).Member(node).Latest(cancel);
             var now = member is null ? null : GroupNode.PictureOf(member.Status, []);

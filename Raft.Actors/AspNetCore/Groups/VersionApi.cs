@@ -31,8 +31,9 @@ internal sealed class VersionApi(ProcessGroups groups)
             return;
         var (text, dryRun) = ((string)context.Request.RouteValues["version"]!, RequestReader.Target(context)["dryRun"]);
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var version)
-            || version is < 1 or > ActivationOrder.MaxVersion)
-            await Problems.BadRequest(context, $"The version must be a number from 1 to {ActivationOrder.MaxVersion}.");
+            || version is < 1 or > ActivationRequest.MaxVersion)
+            await Problems.BadRequest(
+                context, $"The version must be a number from 1 to {ActivationRequest.MaxVersion}.");
         else if (dryRun is not (null or "true" or "false"))
             await Problems.BadRequest(context, "The parameter dryRun must be true or false.");
         else

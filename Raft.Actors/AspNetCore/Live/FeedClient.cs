@@ -14,11 +14,11 @@ internal sealed class FeedClient : IDisposable
     private readonly Lock _gate = new();
     private readonly Queue<FeedNews> _news = new();
     private readonly SemaphoreSlim _hasNews = new(0, 1);
-    private NodePicture? _picture;
+    private TurnRecord? _picture;
     private long _dropped;
 
     /// <summary>Adds the state and the news of a turn.</summary>
-    public void Offer(NodePicture picture, IReadOnlyList<FeedNews> news, long skipped)
+    public void Offer(TurnRecord picture, IReadOnlyList<FeedNews> news, long skipped)
     {
         lock (_gate)
         {
@@ -41,7 +41,7 @@ internal sealed class FeedClient : IDisposable
     public Task<bool> Wait(TimeSpan timeout, CancellationToken cancel) => _hasNews.WaitAsync(timeout, cancel);
 
     /// <summary>Everything since the last call.</summary>
-    public (NodePicture? Picture, IReadOnlyList<FeedNews> News, long Dropped) Take()
+    public (TurnRecord? Picture, IReadOnlyList<FeedNews> News, long Dropped) Take()
     {
         lock (_gate)
         {

@@ -21,7 +21,7 @@ internal sealed class LogTail(Func<ReadOnlyMemory<byte>, string> commandOf)
     public ReadLog? Missing(NodeStatus status)
     {
         var now = (status.History, status.Term, status.Leader, status.LastIndex, status.CommitIndex);
-        var first = Math.Max(1, status.LastIndex - NodePicture.TailEntries + 1);
+        var first = Math.Max(1, status.LastIndex - TurnRecord.TailEntries + 1);
         if (_seen.History != status.History || _seen.Last > status.LastIndex)
             _lines.Clear();
         _lines.RemoveAll(line => line.Index < first);

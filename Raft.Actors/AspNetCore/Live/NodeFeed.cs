@@ -82,7 +82,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
         client.Dispose();
     }
 
-    public void TurnEnded(NodePicture picture)
+    public void TurnEnded(TurnRecord picture)
     {
         MeasureLatency(picture);
         var news = new List<FeedNews>();
@@ -111,7 +111,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
     /// <summary>The node's state in the format of the page.</summary>
     /// <param name="picture">The state.</param>
     /// <param name="commandOf">Says in a few words what a command does; null to hide that.</param>
-    public FeedState StateOf(NodePicture picture, Func<ReadOnlyMemory<byte>, string>? commandOf = null) => new(
+    public FeedState StateOf(TurnRecord picture, Func<ReadOnlyMemory<byte>, string>? commandOf = null) => new(
         picture.Role.ToString().ToLowerInvariant(),
         picture.IsPreVote,
         picture.Term,
@@ -141,7 +141,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
 
     private double Slow => network?.Slow ?? 1;
 
-    private static string RoleOf(NodePicture picture) =>
+    private static string RoleOf(TurnRecord picture) =>
         picture.IsPreVote ? "canvassing" : picture.Role.ToString().ToLowerInvariant();
 
     // There are few of these messages, and the page needs all of them to show an election.
@@ -159,7 +159,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
     }
 
     /// <summary>A change of role, term or leader.</summary>
-    public static FeedNews RoleNews(NodePicture picture, long now) =>
+    public static FeedNews RoleNews(TurnRecord picture, long now) =>
         new("role", now, picture.Term, Role: RoleOf(picture), Leader: picture.Leader?.Value);
 
     /// <summary>A message to another node.</summary>
@@ -185,7 +185,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
     /// <summary>
     /// Measures the time from an entry's append to its commit, by the leader's clock.
     /// </summary>
-    private void MeasureLatency(NodePicture picture)
+    private void MeasureLatency(TurnRecord picture)
     {
         if (picture.Role != NodeRole.Leader)
         {

@@ -23,7 +23,7 @@ internal abstract class AdminSite(IRunningNode node, RequestReader requests)
     public abstract NodeFeed Feed { get; }
 
     /// <summary>The node's state; null if it does not answer in time.</summary>
-    public abstract Task<NodePicture?> Picture(CancellationToken cancel);
+    public abstract Task<TurnRecord?> Picture(CancellationToken cancel);
 
     /// <summary>The node's status, with the symptoms that only its server knows; null if it does not answer.</summary>
     public virtual Task<NodeStatus?> Status(CancellationToken cancel) => node.Status(cancel);

@@ -18,9 +18,9 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
 
     public virtual NodeId? LastLeader => group.Link.Role.Now?.Leader;
 
-    public bool IsCutOff => Serving.Has(Hindrances.NoLeaderForLong);
+    public bool IsCutOff => Serving.Has(Blockers.NoLeaderForLong);
 
-    public bool IsRemoved => Serving.Has(Hindrances.Removed);
+    public bool IsRemoved => Serving.Has(Blockers.Removed);
 
     public Serving Serving => group.Link.Serving;
 
@@ -76,13 +76,13 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
     public virtual Task<Backup> Backup(TimeSpan timeout, CancellationToken cancel) => client.Backup(timeout, cancel);
 
     /// <summary>The state of a client's node; null if it does not answer in time.</summary>
-    public static async Task<NodePicture?> PictureOf(RaftClient client, CancellationToken cancel)
+    public static async Task<TurnRecord?> PictureOf(RaftClient client, CancellationToken cancel)
     {
         try
         {
             var status = await client.Status(StatusTimeout, cancel);
-            var from = Math.Max(1, status.LastIndex - NodePicture.TailEntries + 1);
-            var page = await client.ReadLog(from, NodePicture.TailEntries, StatusTimeout, cancel);
+            var from = Math.Max(1, status.LastIndex - TurnRecord.TailEntries + 1);
+            var page = await client.ReadLog(from, TurnRecord.TailEntries, StatusTimeout, cancel);
             return PictureOf(status, page.Entries);
         }
         catch (TimeoutException)
@@ -92,7 +92,7 @@ internal class GroupNode(RaftGroup group, RaftClient client) : IRunningNode
     }
 
     /// <summary>The state of a node with a status, and with the last entries of its log.</summary>
-    public static NodePicture PictureOf(NodeStatus status, IReadOnlyList<LogEntry> tail) => new()
+    public static TurnRecord PictureOf(NodeStatus status, IReadOnlyList<LogEntry> tail) => new()
     {
         Node = status.Node,
         At = TimeSpan.Zero,

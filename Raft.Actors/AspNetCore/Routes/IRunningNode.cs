@@ -19,7 +19,7 @@ public interface IRunningNode
 
     /// <summary>What the node may serve. Reading it sends no message.</summary>
     internal Serving Serving => new(
-        (IsCutOff ? Hindrances.NoLeader | Hindrances.NoLeaderForLong : 0) | (IsRemoved ? Hindrances.Removed : 0));
+        (IsCutOff ? Blockers.NoLeader | Blockers.NoLeaderForLong : 0) | (IsRemoved ? Blockers.Removed : 0));
 
     /// <summary>What autopilot does with the members, or waits for; null while it is off.</summary>
     string? Autopilot => null;

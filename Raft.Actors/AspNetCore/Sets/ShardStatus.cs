@@ -19,14 +19,14 @@ internal static class ShardStatus
     {
         if (group is null)
             return Unreached(name);
-        if (group.Own.Sight is null && (group.Own.IsElsewhere || group.Own.IsEmptyShard))
+        if (group.Own.Location is null && (group.Own.IsElsewhere || group.Own.IsEmptyShard))
             await FindMembers(group, cancel);
         var answers = await MemberProblems.Answers(group);
         // The node of a guest only holds the shard's place, and knows nothing about it.
         if (!group.Own.IsElsewhere)
             answers.Add(await new GroupNode(group, group.Client).Status(cancel) ?? group.KnownStatus());
         // A placed host answers for every shard, also for one whose data it has lost, or no longer has.
-        if (group.Own.Sight is not null)
+        if (group.Own.Location is not null)
             answers.RemoveAll(one => one.Referral is not null && !one.Configuration.IsMember(one.Node));
         var heard = GroupProblemBody.Of(group.Placed is null ? [] : group.ProblemsElsewhere(), isAdmin);
         if (answers.Count == 0)

@@ -5,7 +5,7 @@ namespace Raft.Actors.Consensus;
 /// <summary>
 /// Who ordered an election. Voters that hear from a leader normally refuse their votes, and an order overrides that.
 /// </summary>
-internal enum ElectionOrder
+internal enum ElectionTrigger
 {
     /// <summary>Nobody: the candidate campaigns on its own, usually because its election timeout has passed.</summary>
     None,
@@ -35,12 +35,13 @@ internal sealed class Candidate : Role
     {
         _votes = votes;
         IsPreVote = isPreVote;
-        _deadline = now + (replica.DrawElectionTimeout() * replica.Crowd.Backoff(replica.TimedOutElections));
+        _deadline = now + (replica.DrawElectionTimeout() * replica.LoadScaling.Backoff(replica.TimedOutElections));
     }
 
     public override NodeRole Kind => NodeRole.Candidate;
 
-    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline + Replica.Crowd.Patience);
+    public override (Signal Signal, TimeSpan At) Wake =>
+        (ElectionTimeout.Instance, _deadline + Replica.LoadScaling.Patience);
 
     protected override TimeSpan? Deadline => _deadline;
 
@@ -53,13 +54,13 @@ internal sealed class Candidate : Role
     internal static void StartPreVote(Replica replica, string reason, Turn turn)
     {
         if (replica.Settings.PreVote)
-            Ask(replica, replica.Ledger.Term + 1, isPreVote: true, ElectionOrder.None, reason, turn);
+            Ask(replica, replica.Ledger.Term + 1, isPreVote: true, ElectionTrigger.None, reason, turn);
         else
-            StartElection(replica, reason, ElectionOrder.None, turn);
+            StartElection(replica, reason, ElectionTrigger.None, turn);
     }
 
     /// <summary>Starts a new term, votes for itself and requests the other votes.</summary>
-    internal static void StartElection(Replica replica, string reason, ElectionOrder order, Turn turn)
+    internal static void StartElection(Replica replica, string reason, ElectionTrigger order, Turn turn)
     {
         replica.Leader = null;
         replica.Levels.Forget();
@@ -90,7 +91,7 @@ internal sealed class Candidate : Role
         {
             case VoteReply reply: OnVoteReply(from, reply, turn); break;
             case AppendEntries or InstallSnapshot: FollowLeader(from, message, turn); break;
-            case TimeoutNow: Campaign($"{from} transfers leadership", ElectionOrder.Leader, turn); break;
+            case TimeoutNow: Campaign($"{from} transfers leadership", ElectionTrigger.Leader, turn); break;
             case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;
         }
@@ -109,19 +110,19 @@ internal sealed class Candidate : Role
     private static CommandAnswer.NotCommitted NoLeader() => new("an election is in progress");
 
     private static void Ask(
-        Replica replica, long term, bool isPreVote, ElectionOrder order, string reason, Turn turn)
+        Replica replica, long term, bool isPreVote, ElectionTrigger order, string reason, Turn turn)
     {
         turn.Note(new Decision.ElectionStarted(term, isPreVote, reason));
         var configuration = replica.Ledger.Configuration;
         var candidate = new Candidate(replica, new VoteCount(configuration, term), isPreVote, turn.Now);
         turn.Become(candidate);
         var log = replica.Ledger.Log;
-        var isOrdered = order == ElectionOrder.Operator;
+        var isOrdered = order == ElectionTrigger.Operator;
         // Voters of older versions ignore IsOrdered, and vote for a transfer even during a read lease. So an operator's
         // order is marked as a transfer only if no lease is in use.
         var request = new RequestVote(
             term, log.LastIndex, log.LastTerm, isPreVote,
-            order == ElectionOrder.Leader || (isOrdered && replica.Lease == TimeSpan.Zero))
+            order == ElectionTrigger.Leader || (isOrdered && replica.Lease == TimeSpan.Zero))
         {
             IsOrdered = isOrdered,
         };
@@ -169,7 +170,7 @@ internal sealed class Candidate : Role
         switch (_votes.Result)
         {
             case VoteResult.Won when IsPreVote:
-                StartElection(Replica, "a majority would vote for this node", ElectionOrder.None, turn);
+                StartElection(Replica, "a majority would vote for this node", ElectionTrigger.None, turn);
                 break;
             case VoteResult.Won: Leader.Elected(Replica, turn); break;
             case VoteResult.Lost when IsPreVote:

@@ -37,7 +37,8 @@ internal sealed class Follower : Role
 
     public override NodeRole Kind => NodeRole.Follower;
 
-    public override (Signal Signal, TimeSpan At) Wake => (ElectionTimeout.Instance, _deadline + Replica.Crowd.Patience);
+    public override (Signal Signal, TimeSpan At) Wake =>
+        (ElectionTimeout.Instance, _deadline + Replica.LoadScaling.Patience);
 
     protected override TimeSpan? Deadline => _deadline;
 
@@ -69,7 +70,7 @@ internal sealed class Follower : Role
             case AppendEntries append: OnAppendEntries(from, append, turn); break;
             case InstallSnapshot chunk: OnInstallSnapshot(from, chunk, turn); break;
             case VoteReply reply: OnVoteReply(from, reply, turn); break;
-            case TimeoutNow: Campaign($"{from} transfers leadership", ElectionOrder.Leader, turn); break;
+            case TimeoutNow: Campaign($"{from} transfers leadership", ElectionTrigger.Leader, turn); break;
             case ReadIndexReply reply: _reads.Confirm(reply, turn); break;
             case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;                     // answers to requests from its time as candidate or leader
@@ -184,7 +185,7 @@ internal sealed class Follower : Role
         var first = GroupBootstrap.Entry(Ledger, Replica.Self, bootstrap.Members, epoch);
         turn.Record(new TermStarted(first.Term));
         turn.Record(new EntriesAppended(0, [first]));
-        Campaign("it bootstraps the group", ElectionOrder.None, turn);
+        Campaign("it bootstraps the group", ElectionTrigger.None, turn);
     }
 
     /// <summary>The connection to the leader broke: starts a pre-vote at once, or soon among many groups.</summary>

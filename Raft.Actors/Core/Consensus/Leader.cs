@@ -61,7 +61,7 @@ internal sealed partial class Leader : Role
     /// How long a follower may wait for a new commit index. Under load the next batch has it earlier, which saves a
     /// message and an answer for each write.
     /// </summary>
-    private TimeSpan CommitIndexDelay => TimeSpan.FromMilliseconds(10) + Replica.Crowd.CommitIndexDelay(Settings);
+    private TimeSpan CommitIndexDelay => TimeSpan.FromMilliseconds(10) + Replica.LoadScaling.CommitIndexDelay(Settings);
 
     /// <summary>The progress of each follower.</summary>
     public IReadOnlyDictionary<NodeId, Progress> Peers => _peers;
@@ -217,7 +217,7 @@ internal sealed partial class Leader : Role
     private void OnHeartbeatDue(Turn turn)
     {
         var silence = SilenceOfMajority(turn.Now);
-        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax + Replica.Crowd.Spread
+        if (Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax + Replica.LoadScaling.Spread
             && !_replication.HasMovedSince(turn.Now - Settings.ElectionTimeoutMax))
         {
             StepDown(Ledger.Term, null, $"no majority has responded for {silence.TotalMilliseconds:0} ms", turn);
@@ -240,7 +240,7 @@ internal sealed partial class Leader : Role
     private void Heartbeat(Turn turn)
     {
         Replica.IdleClock.Heard(Ledger.Term, ClockMs(turn.Now));
-        _pace.Plan(turn.Now, HasWork(turn.Now), Replica.Crowd.HeartbeatDelay(Settings));
+        _pace.Plan(turn.Now, HasWork(turn.Now), Replica.LoadScaling.HeartbeatDelay(Settings));
         BeginRound(turn);
     }
 

@@ -171,7 +171,7 @@ internal sealed class Replica
     internal TimeSpan LeaderPause { get; set; }
 
     /// <summary>The groups of this node's process. The driver keeps it up to date.</summary>
-    internal Crowd Crowd { get; set; }
+    internal LoadScaling LoadScaling { get; set; }
 
     /// <summary>The elections of this node that have timed out since it last followed a leader or led.</summary>
     internal int TimedOutElections { get; set; }
@@ -256,13 +256,13 @@ internal sealed class Replica
     /// </summary>
     internal TimeSpan DrawElectionTimeout()
     {
-        var span = Settings.ElectionTimeoutMax - Settings.ElectionTimeoutMin + Crowd.Spread;
+        var span = Settings.ElectionTimeoutMax - Settings.ElectionTimeoutMin + LoadScaling.Spread;
         var drawn = Settings.ElectionTimeoutMin + TimeSpan.FromTicks(_random.NextInt64(span.Ticks + 1));
         return HasLowerPriority() ? drawn + span : drawn;
     }
 
-    /// <summary>A random delay within <see cref="Crowd.Spread"/>; zero in a process with few groups.</summary>
-    internal TimeSpan DrawDelay() => Crowd.IsMany ? Crowd.Spread * _random.NextDouble() : TimeSpan.Zero;
+    /// <summary>A random delay within <see cref="LoadScaling.Spread"/>; zero in a process with few groups.</summary>
+    internal TimeSpan DrawDelay() => LoadScaling.IsMany ? LoadScaling.Spread * _random.NextDouble() : TimeSpan.Zero;
 
     /// <summary>
     /// Whether a leader may still have a lease. Only time ends a lease: a new term, another role or a broken connection

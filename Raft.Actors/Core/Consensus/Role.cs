@@ -170,7 +170,7 @@ internal abstract class Role(Replica replica)
     /// <param name="reason">The reason, for the log.</param>
     /// <param name="order">Who ordered the election.</param>
     /// <param name="turn">The turn.</param>
-    protected void Campaign(string reason, ElectionOrder order, Turn turn)
+    protected void Campaign(string reason, ElectionTrigger order, Turn turn)
     {
         if (replica.MayLead)
             Candidate.StartElection(replica, reason, order, turn);
@@ -185,7 +185,7 @@ internal abstract class Role(Replica replica)
         if (replica.IsInLease(turn.Now))
             turn.Note(new Decision.CampaignRefused());
         else
-            Campaign("an operator requested it", ElectionOrder.Operator, turn);
+            Campaign("an operator requested it", ElectionTrigger.Operator, turn);
     }
 
     private void Receive(Received received, Turn turn)

@@ -162,7 +162,7 @@ internal sealed record GroupSeen(bool Exists) : Signal;
 /// because they send it no Raft messages.
 /// </summary>
 /// <param name="Voters">Those that are voters in their own cluster.</param>
-internal sealed record StrangersSeen(IReadOnlyList<NodeId> Voters) : Signal;
+internal sealed record ForeignNodesSeen(IReadOnlyList<NodeId> Voters) : Signal;
 
 /// <summary>A client's command, to replicate it.</summary>
 /// <param name="Ticket">Returned with the answer; not 0.</param>

@@ -41,7 +41,7 @@ internal sealed class DroppedSenders(INodeState node, Func<TimeSpan> memory)
     public IEnumerable<Symptom> Symptoms()
     {
         var self = node.Settings.Node;
-        if (node.Serving.Has(Hindrances.NoLeader) && !IsRecent(_acceptedAt))
+        if (node.Serving.Has(Blockers.NoLeader) && !IsRecent(_acceptedAt))
             return _latest is { } last && IsRecent(last.At)
                 ? [new(last.Code, self, $"The node drops the messages of other nodes, because {last.Reason}.")]
                 : [];
@@ -58,7 +58,7 @@ internal sealed class DroppedSenders(INodeState node, Func<TimeSpan> memory)
                 _members.Clear();               // some of them are former members
             _latest = _members[member] = dropped;
         }
-        else if (node.Serving.Has(Hindrances.AwaitsAdding) || node.Ledger.Configuration.Members.IsEmpty)
+        else if (node.Serving.Has(Blockers.AwaitsAdding) || node.Ledger.Configuration.Members.IsEmpty)
             _latest = dropped;                  // it does not know the leader that adds it
     }
 

@@ -28,7 +28,7 @@ internal interface INodeEffects
     BackupReport? Backups => null;
 
     /// <summary>The groups of the node's process, and its load.</summary>
-    Crowd Crowd => default;
+    LoadScaling LoadScaling => default;
 
     /// <summary>
     /// How long the application's thread pool has kept a trivial probe task waiting. Each call queues a new probe

@@ -7,8 +7,8 @@ namespace Raft.Actors.Driver;
 /// Detects that the journal has silently lost its last events, as when SQLite mistakes a damaged record for the end of
 /// its write-ahead log. The node regularly saves a <em>high-water mark</em>, the number of the last event, in the
 /// snapshot store, and compares the two at startup. No write waits for the mark, so the loss of events from just before
-/// a crash goes unnoticed. The mark also stores the node's <see cref="Standing"/> and its
-/// <see cref="ReplayWitness"/>.
+/// a crash goes unnoticed. The mark also stores the node's <see cref="StateTrust"/> and its
+/// <see cref="ReplayDigest"/>.
 /// </summary>
 internal sealed class JournalLossDetector(INodeState node, INodeThread thread, INodeEffects effects, IImageStore images)
 {
@@ -28,11 +28,11 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     public TimeSpan DueAt =>
         _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
             ? TimeSpan.MaxValue
-        : Standing.Of(_latest ?? _found) != node.Comparison.Standing || _afterNext is not null ? _retryAt
-        : (replica.LacksEntries || _latest?.Position == node.Position) && HasWitness ? TimeSpan.MaxValue
+        : StateTrust.Of(_latest ?? _found) != node.Comparison.StateTrust || _afterNext is not null ? _retryAt
+        : (replica.LacksEntries || _latest?.Position == node.Position) && HasDigest ? TimeSpan.MaxValue
         : _next;
 
-    private bool HasWitness => ReferenceEquals((_latest ?? _found)?.Witness, node.Replay.Witness());
+    private bool HasDigest => ReferenceEquals((_latest ?? _found)?.Digest, node.Replay.Digest());
 
     /// <summary>Whether a mark is of the disk and the epoch of a ledger.</summary>
     public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
@@ -48,11 +48,11 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
 
     /// <summary>The standing in the mark that <see cref="FindLoss"/> has read.</summary>
     /// <param name="latest">The latest snapshot. If a leader sent it after the mark, the state is a copy.</param>
-    public Standing StoredStanding(LedgerSnapshot? latest) =>
+    public StateTrust StoredTrust(LedgerSnapshot? latest) =>
         latest is { IsFromLeader: true, Snapshot: var sent } && (_found is null
             || !EntryLog.Covers((_found.LastLogTerm, _found.LastLogIndex), (sent.Term, sent.Index)))
-            ? Standing.Copy
-            : Standing.Of(_found);
+            ? StateTrust.Copy
+            : StateTrust.Of(_found);
 
     /// <summary>
     /// Reads the mark, and returns it if the journal has fewer events. The mark then stays the same over restarts until
@@ -95,10 +95,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             Save(now);
     }
 
-    /// <summary>Saves the present witness without the usual pause, and then continues, also after a failure.</summary>
-    public void SaveWitness(Action then)
+    /// <summary>Saves the present digest without the usual pause, and then continues, also after a failure.</summary>
+    public void SaveDigest(Action then)
     {
-        if (node.Role.Replica.Lost.LacksState || node.Now < _retryAt || HasWitness)
+        if (node.Role.Replica.Lost.LacksState || node.Now < _retryAt || HasDigest)
             then();
         else
             _afterNext += then;
@@ -108,16 +108,16 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     // This is separate from SaveIfDue, which runs in every turn and would otherwise allocate the closure each time.
     private void Save(TimeSpan now)
     {
-        var (ledger, standing) = (node.Ledger, node.Comparison.Standing);
+        var (ledger, trust) = (node.Ledger, node.Comparison.StateTrust);
         // Until the lost entries are back, the mark must keep describing the log before the loss. Only its standing and
-        // its witness are updated.
+        // its digest are updated.
         var mark = node.Role.Replica.LacksEntries
             ? _found! with { Position = long.MaxValue }
             : new HighWaterMark(
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
-        mark = mark with { DivergedAt = standing.OutvotedAt, IsCopy = standing.IsCopy };
-        mark = mark with { Witness = node.Replay.Witness() };
+        mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
+        mark = mark with { Digest = node.Replay.Digest() };
         var then = _afterNext;
         _afterNext = null;
         // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes
@@ -126,7 +126,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         var pause = node.Settings.MarkInterval / (sharing is null ? 1 : 2);
         (_isSaving, _next) = (true, now + pause);
         // A mark with a changed standing is saved on its own. It must not wait, and that path also writes the spare.
-        if (sharing is not null && Standing.Of(_latest ?? _found) == standing)
+        if (sharing is not null && StateTrust.Of(_latest ?? _found) == trust)
             sharing.Share(mark, pause, thread.Then(Saved));
         else
             thread.Background(() => images.SaveMark(mark), Saved);

@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 internal sealed partial class NodeDriver
 {
     private StartingPoint _start = new(null, null);
-    private string? _doubt;
+    private string? _veto;
     private Func<string?>? _hostDoubt;
 
     /// <summary>Gets the last step of the start, and runs it on the node's thread when the process allows it.</summary>
@@ -36,13 +36,15 @@ internal sealed partial class NodeDriver
     /// </summary>
     /// <param name="incarnation">A random number, for a new disk.</param>
     /// <param name="repairs">The repairs that this node has begun since its process started, or null.</param>
-    /// <param name="findDoubt">Looks for other data in the folder: see <see cref="FolderDoubt"/>. It may block.</param>
-    /// <param name="hostDoubt">See <see cref="Founding.HostDoubt"/>.</param>
+    /// <param name="findVeto">
+    /// Looks for other data in the folder: see <see cref="EmptyNodeCheck"/>. It may block.
+    /// </param>
+    /// <param name="hostVeto">See <see cref="Founding.HostVeto"/>.</param>
     public void Start(
-        long incarnation, Repairs? repairs = null, Func<string?>? findDoubt = null, Func<string?>? hostDoubt = null)
+        long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null)
     {
-        _hostDoubt = Settings.IgnoresOtherData ? null : hostDoubt;
-        _doubt = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findDoubt?.Invoke() : null;
+        _hostDoubt = Settings.IgnoresOtherData ? null : hostVeto;
+        _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
             _restorer.PrepareNew(() => Write([NewDisk(incarnation)]));
@@ -75,7 +77,7 @@ internal sealed partial class NodeDriver
         new(Settings.ClusterId, Settings.Node, incarnation, Settings.InitialConfiguration)
         {
             StartIndex = 0,
-            IsPlaced = Settings.Sight is not null,
+            IsPlaced = Settings.Location is not null,
         };
 
     /// <summary>Continues the start, when the snapshot is restored.</summary>
@@ -103,7 +105,8 @@ internal sealed partial class NodeDriver
             return;
         if (_start.Lost is { } mark && _mark.LostTermAndVote(mark) is { Count: > 0 } lost)
             Write(lost);
-        else if (Settings.Sight is not null && !Ledger.Bootstrap!.IsPlaced && _start.Lost is null && !_repair.IsPending)
+        else if (Settings.Location is not null && !Ledger.Bootstrap!.IsPlaced && _start.Lost is null
+            && !_repair.IsPending)
             Write([new ReplicaPlaced()]);
         else
             BeforeFirstRole(BecomeFollower);
@@ -123,20 +126,20 @@ internal sealed partial class NodeDriver
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
             Rehearse = Abilities.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
-            HasWrongClock = member => Abilities.Agenda is not null && WallClock.IsWrong(member),
-            WantedLibraryLevel = Abilities.Agenda is null ? 0 : FeatureLevel.Records,
+            HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
+            WantedLibraryLevel = Abilities.PendingWork is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,
-            Crowd = _effects.Crowd,
+            LoadScaling = _effects.LoadScaling,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,
         };
         replica.CommittedBySnapshot(Applier.AppliedIndex);      // it may have replayed its log already
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
-        replica.Founding.HostDoubt = _hostDoubt;
-        replica.Founding.Doubt = _doubt;
+        replica.Founding.HostVeto = _hostDoubt;
+        replica.Founding.Veto = _veto;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
-        replica.Founding.Sight = replica.Levels.Sight = Settings.Sight;
+        replica.Founding.Location = replica.Levels.Location = Settings.Location;
         if (Abilities.Rehearsal is not null)
             Ledger.Log.PackPayloads();          // such a machine decodes its commands, and keeps none of their bytes
         _scrubber.Rest();
@@ -144,7 +147,7 @@ internal sealed partial class NodeDriver
         _output.UpdateMembers();
         _serving.Update();
         _observer.Started(this);
-        Comparison.Remember(_mark.StoredStanding(_snapshots.Latest));
+        Comparison.Remember(_mark.StoredTrust(_snapshots.Latest));
         Arm();
         Work();
     }

@@ -146,7 +146,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             return;
         _timer.Forget();
         var now = Now;
-        Role?.Replica.Crowd = _effects.Crowd;
+        Role?.Replica.LoadScaling = _effects.LoadScaling;
         _snapshots.CheckDeadline(now);
         _mark.SaveIfDue(now);
         if (!_isSuspended)
@@ -195,12 +195,12 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     }
 
     /// <summary>Stores what the next replay must reproduce, because the node is about to stop.</summary>
-    public void SaveWitness(Action then)
+    public void SaveDigest(Action then)
     {
         if (Role is null || _isSuspended || Abilities.IsBuiltIn)
             then();
         else
-            Comparison.SampleNow(() => _mark.SaveWitness(then));
+            Comparison.SampleNow(() => _mark.SaveDigest(then));
     }
 
     /// <summary>
@@ -237,7 +237,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     // Whether reads may overtake the journal write in progress. They may not during the first replay after a start,
     // because the turn that commits the old entries applies them only after its write.
     private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since && !_isWorking && !_isSuspended
-        && !_bypass.IsBusy && !_serving.Latest.Has(Hindrances.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
+        && !_bypass.IsBusy && !_serving.Latest.Has(Blockers.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
 
     private void Work()
     {
@@ -279,7 +279,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _observer.Begins(signal, Role);
         if (signal is Received received)
             Comparison.Heard(received);
-        Role.Replica.Crowd = _effects.Crowd;
+        Role.Replica.LoadScaling = _effects.LoadScaling;
         var turn = Role.On(signal, Now);
         _output.UpdateMembers();
         _output.Send(turn.Requests);

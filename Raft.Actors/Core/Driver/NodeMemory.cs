@@ -50,7 +50,7 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     }
 
     /// <summary>How much the state may still grow in memory.</summary>
-    public long Room => Account.Room(MemoryShare.State, Lasting);
+    public long Room => Account.Room(MemoryShare.State, Debouncer);
 
     /// <summary>
     /// Whether commands that grow the state must be refused. This is never true for a state machine that reports no
@@ -79,10 +79,10 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
 
     /// <summary>Whether the state's share is exceeded if the tolerated timers and effects count too.</summary>
-    public bool HasTooLargeAgenda =>
+    public bool HasTooMuchPendingWork =>
         Account.Tolerated > 0 && Account.Plan.Held(MemoryShare.State) > Account.Plan.LimitOf(MemoryShare.State);
 
-    private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
+    private long Debouncer => _machine.Fixed + node.Applier.SessionBytes;
 
     /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
     public string Describe(string what, MemoryShare share) =>
@@ -124,16 +124,16 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
             return;
         _machine = MeasureMachine();
         // Timers and effects cause refusals only with raft.state-share, so that an upgrade stops no working group.
-        var agenda = (node.Abilities.Agenda?.MemoryBytes ?? 0) * node.Abilities.Copies;
+        var work = (node.Abilities.PendingWork?.MemoryBytes ?? 0) * node.Abilities.Copies;
         if (Account.Plan.HasFixedState)
-            _machine = _machine with { Fixed = _machine.Fixed + agenda };
+            _machine = _machine with { Fixed = _machine.Fixed + work };
         else
-            Account.Tolerated = agenda;
+            Account.Tolerated = work;
         Account[MemoryShare.Log] = node.Ledger.Log.MemoryUpTo(applier.AppliedIndex) + _machine.Changes;
         Account[MemoryShare.Movable] = _machine.Movable;
         Account[MemoryShare.History] = _machine.History;
         Account[MemoryShare.Leases] = _machine.Leases;
-        Account[MemoryShare.State] = Lasting + _machine.Movable + _machine.History + _machine.Leases;
+        Account[MemoryShare.State] = Debouncer + _machine.Movable + _machine.History + _machine.Leases;
     }
 
     private bool IsExceeded(MemoryShare share) => Account.Plan.Used(share) > Account.Plan.LimitOf(share) / 16 * 17;

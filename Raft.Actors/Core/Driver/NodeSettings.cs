@@ -27,14 +27,14 @@ public record NodeSettings
     /// <summary>Whether autopilot manages the members. The settings then need to list only this node.</summary>
     internal bool HasAutopilot { get; init; }
 
-    /// <summary>Whether an empty node takes part in a founding despite a <see cref="FolderDoubt"/>.</summary>
+    /// <summary>Whether an empty node takes part in a founding despite an <see cref="EmptyNodeCheck"/>.</summary>
     internal bool IgnoresOtherData { get; init; }
 
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 
     /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
-    internal Func<ShardSight>? Sight { get; init; }
+    internal Func<ShardLocation>? Location { get; init; }
 
     /// <summary>The feature level of the library. The simulation lowers it for a node of an earlier version.</summary>
     internal int LibraryLevel { get; init; } = FeatureLevel.KnownLibrary;

@@ -24,6 +24,7 @@ internal sealed class NodeTimer(INodeState node, INodeEffects effects)
     }
 
     // Letting a timer fire too early is cheaper than moving it, except among many idle followers.
-    private bool MovesTo(TimeSpan at) => node.Role is Follower { Replica.Crowd.IsMany: true } && at == node.Role.Wake.At
+    private bool MovesTo(TimeSpan at) =>
+        node.Role is Follower { Replica.LoadScaling.IsMany: true } && at == node.Role.Wake.At
         && at - DueAt > node.Settings.Consensus.ElectionTimeoutMin && DueAt > TimeSpan.Zero;
 }

@@ -70,7 +70,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     /// <summary>Whether the role may handle a signal. Autopilot's report of strangers is consumed here.</summary>
     public bool Admits(Signal signal)
     {
-        if (signal is not StrangersSeen seen)
+        if (signal is not ForeignNodesSeen seen)
             return signal is not Received received || Admits(received);
         foreach (var stranger in seen.Voters.Where(HasRoomFor))
             _strangers[stranger] = (node.Now, _strangers.GetValueOrDefault(stranger).AnswerAt, DiskOf(stranger));

@@ -25,31 +25,31 @@ internal sealed class ServingCheck(INodeState node)
         var isBehind = replica.Installing || (replica.AnnouncedCommit > replica.CommitIndex && node.Role is not Leader
             && !replica.Data.IsWithin(settings.ElectionTimeoutMax, now));
         Latest = new Serving(
-            If(node.Comparison.Divergence is { StopsServing: true }, Hindrances.Diverged)
-            | If(replica.Lost.LacksState, Hindrances.Repairing)
-            | If(replica.IsRemoved, Hindrances.Removed)
-            | If(replica.History.IsOnOtherDisk, Hindrances.OtherDisk)
-            | If(node.Gate.Strangers is { } strangers && IsOutnumbered(strangers), Hindrances.Outnumbered)
-            | If(node.Ledger.Configuration.AwaitedVoters > 0, Hindrances.AwaitsVoters)
-            | If(replica.Founding.KnowsHistory, Hindrances.AwaitsHistory)
-            | If(replica.Founding is { AwaitsOrder: true, IsGroupSeen: true }, Hindrances.AwaitsHistory)
-            | If(replica.Founding.AwaitsOrder, Hindrances.AwaitsOrder)
-            | If(replica.Founding.HasOrder, Hindrances.BeingFounded)
-            | If(replica is { Leader: null, Founding.Forbids: true }, Hindrances.AwaitsFounders)
-            | If(leaderless is not null && MustBeAdded(), Hindrances.AwaitsAdding)
-            | If(leaderless is not null, Hindrances.NoLeader)
-            | If(isLong, Hindrances.NoLeaderForLong)
-            | If(isLong && HasMoved(), Hindrances.OtherAddress)
-            | If(node.Role.IsCutOff(now), Hindrances.CutOff)
-            | If(isBehind, Hindrances.Behind)
-            | If(!replica.HasReplayed, Hindrances.NotReplayed)
-            | If(replica.IsJoining, Hindrances.Incomplete))
+            If(node.Comparison.Divergence is { StopsServing: true }, Blockers.Diverged)
+            | If(replica.Lost.LacksState, Blockers.Repairing)
+            | If(replica.IsRemoved, Blockers.Removed)
+            | If(replica.History.IsOnOtherDisk, Blockers.OtherDisk)
+            | If(node.Gate.Strangers is { } strangers && IsOutnumbered(strangers), Blockers.Outnumbered)
+            | If(node.Ledger.Configuration.AwaitedVoters > 0, Blockers.AwaitsVoters)
+            | If(replica.Founding.KnowsHistory, Blockers.AwaitsHistory)
+            | If(replica.Founding is { AwaitsBootstrap: true, IsGroupSeen: true }, Blockers.AwaitsHistory)
+            | If(replica.Founding.AwaitsBootstrap, Blockers.AwaitsBootstrap)
+            | If(replica.Founding.HasOrder, Blockers.BeingFounded)
+            | If(replica is { Leader: null, Founding.Forbids: true }, Blockers.AwaitsFounders)
+            | If(leaderless is not null && MustBeAdded(), Blockers.AwaitsAdding)
+            | If(leaderless is not null, Blockers.NoLeader)
+            | If(isLong, Blockers.NoLeaderForLong)
+            | If(isLong && HasMoved(), Blockers.OtherAddress)
+            | If(node.Role.IsCutOff(now), Blockers.CutOff)
+            | If(isBehind, Blockers.Behind)
+            | If(!replica.HasReplayed, Blockers.NotReplayed)
+            | If(replica.IsJoining, Blockers.Incomplete))
         {
-            Doubt = replica.Founding.Objection,
+            Veto = replica.Founding.Objection,
         };
     }
 
-    private static Hindrances If(bool holds, Hindrances hindrance) => holds ? hindrance : Hindrances.None;
+    private static Blockers If(bool holds, Blockers blocker) => holds ? blocker : Blockers.None;
 
     // Whether this empty node waits for an operator to add it. With autopilot it never does, and autopilot reports its
     // own progress.

@@ -56,7 +56,7 @@ internal interface ISuccession
 /// </summary>
 /// <param name="Version">The version.</param>
 /// <param name="IsRehearsal">Whether the leader only tries the conversion.</param>
-internal readonly record struct ActivationOrder(int Version, bool IsRehearsal)
+internal readonly record struct ActivationRequest(int Version, bool IsRehearsal)
 {
     /// <summary>The highest version of a state machine.</summary>
     public const int MaxVersion = 1_000_000;
@@ -64,7 +64,7 @@ internal readonly record struct ActivationOrder(int Version, bool IsRehearsal)
     private const byte Mark = 0xE3;
 
     /// <summary>Returns null for any other command.</summary>
-    public static ActivationOrder? Read(ReadOnlyMemory<byte> command)
+    public static ActivationRequest? Read(ReadOnlyMemory<byte> command)
     {
         if (command.Span is not [Mark, ..])
             return null;
@@ -132,7 +132,7 @@ public sealed record RaftVersions(
             read = read with { Usable = Version(), Used = Version() };
         return from.Broken ? null : read;
 
-        int Version() => (int)Math.Min(from.Number(), ActivationOrder.MaxVersion);
+        int Version() => (int)Math.Min(from.Number(), ActivationRequest.MaxVersion);
 
         NodeId[] Nodes() => [.. from.Text().Split(',').Where(NodeId.IsValid).Select(name => new NodeId(name))];
     }

@@ -27,7 +27,7 @@ internal sealed record MachineAbilities
     public IRehearsal? Rehearsal { get; init; }
 
     /// <summary>Its timers and effects, or null.</summary>
-    public IAgenda? Agenda { get; init; }
+    public IPendingWork? PendingWork { get; init; }
 
     /// <summary>Its versions, or null.</summary>
     public ISuccession? Succession { get; init; }
@@ -111,7 +111,7 @@ internal sealed record MachineAbilities
 }
 
 /// <summary>The timers and effects that a machine has applied, as its leader needs them.</summary>
-internal interface IAgenda
+internal interface IPendingWork
 {
     /// <summary>The command that fires the first due timer. It does nothing if none is due.</summary>
     ReadOnlyMemory<byte> Tick { get; }

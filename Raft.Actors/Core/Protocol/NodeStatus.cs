@@ -89,25 +89,25 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>The nodes that this node ignores because they belong to another history; null if none.</summary>
     public IReadOnlyList<NodeId>? OtherHistories { get; init; }
 
-    /// <summary>Whether it has <see cref="Hindrances.CutOff"/>, the only one that earlier versions report.</summary>
+    /// <summary>Whether it has <see cref="Blockers.CutOff"/>, the only one that earlier versions report.</summary>
     internal bool IsCutOff { get; init; }
 
     /// <summary>What else keeps the node from serving.</summary>
-    internal Hindrances Hindrances { get; init; }
+    internal Blockers Blockers { get; init; }
 
-    /// <inheritdoc cref="Serving.Doubt"/>
-    internal string? Doubt { get; init; }
+    /// <inheritdoc cref="Serving.Veto"/>
+    internal string? Veto { get; init; }
 
     /// <summary>What the order to found its group has to know. Null from versions before 0.6.0.</summary>
     internal FoundingFacts? Founding { get; init; }
 
     /// <summary>What the node may serve. The public facts count too, because a status may have only those.</summary>
-    internal Serving Serving => new(Hindrances
-        | (Divergence is { StopsServing: true } ? Hindrances.Diverged : 0) | (AwaitsRepair ? Hindrances.Repairing : 0)
-        | (Leader is null ? Hindrances.NoLeader : 0) | (IsCutOff ? Hindrances.CutOff : 0)
-        | (this is { AppliedIndex: 0, AnnouncedCommit: > 0 } ? Hindrances.Incomplete : 0))
+    internal Serving Serving => new(Blockers
+        | (Divergence is { StopsServing: true } ? Blockers.Diverged : 0) | (AwaitsRepair ? Blockers.Repairing : 0)
+        | (Leader is null ? Blockers.NoLeader : 0) | (IsCutOff ? Blockers.CutOff : 0)
+        | (this is { AppliedIndex: 0, AnnouncedCommit: > 0 } ? Blockers.Incomplete : 0))
     {
-        Doubt = Doubt,
+        Veto = Veto,
     };
 
     /// <summary>What the node has observed, apart from the facts above. Empty from versions before 0.5.0.</summary>
@@ -161,7 +161,7 @@ public sealed record NodeStatus : ClientAnswer
         AppliedIndex = 0,
         LastIndex = 0,
         SnapshotIndex = 0,
-        Hindrances = Serving.Starting.Hindrances,
+        Blockers = Serving.Starting.Blockers,
         Configuration = ClusterConfiguration.Empty,
         Peers = [],
     };

@@ -206,7 +206,7 @@ internal sealed record HighWaterMark(
     public bool IsCopy { get; init; }
 
     /// <summary>What the next replay must reproduce, or null.</summary>
-    public ReplayWitness? Witness { get; init; }
+    public ReplayDigest? Digest { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

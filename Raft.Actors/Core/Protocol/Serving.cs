@@ -2,7 +2,7 @@ namespace Raft.Actors.Protocol;
 
 /// <summary>The facts that keep a node from serving. Their numbers are sent in its status.</summary>
 [Flags]
-internal enum Hindrances
+internal enum Blockers
 {
     None = 0,
 
@@ -55,7 +55,7 @@ internal enum Hindrances
     OtherAddress = 1 << 15,
 
     /// <summary>It is empty, and founds nothing without an operator's order.</summary>
-    AwaitsOrder = 1 << 16,
+    AwaitsBootstrap = 1 << 16,
 
     /// <summary>It has that order, and is still empty.</summary>
     BeingFounded = 1 << 17,
@@ -65,8 +65,8 @@ internal enum Hindrances
 /// What a node may serve. This is the only rule for that: watches, stale reads and forwarding ask it, and so does the
 /// list of problems, from which probes and health checks select.
 /// </summary>
-/// <param name="Hindrances">The facts.</param>
-internal readonly record struct Serving(Hindrances Hindrances)
+/// <param name="Blockers">The facts.</param>
+internal readonly record struct Serving(Blockers Blockers)
 {
     /// <summary>The reason of a node that is no member.</summary>
     public const string Removed = "the node was removed from the group: use another node";
@@ -79,33 +79,33 @@ internal readonly record struct Serving(Hindrances Hindrances)
         + "has joined it. Start the others with empty data folders, or repeat the command and tell it to run alone";
 
     /// <summary>A node that has not read its disk yet.</summary>
-    public static Serving Starting { get; } = new(Hindrances.NoLeader | Hindrances.NotReplayed);
+    public static Serving Starting { get; } = new(Blockers.NoLeader | Blockers.NotReplayed);
 
     /// <summary>Whether its state may lack much more than the last moment's writes.</summary>
     public bool MayBeOutdated => Has(
-        Hindrances.NotReplayed | Hindrances.Incomplete | Hindrances.NoLeaderForLong | Hindrances.CutOff
-        | Hindrances.Removed | Hindrances.OtherDisk);
+        Blockers.NotReplayed | Blockers.Incomplete | Blockers.NoLeaderForLong | Blockers.CutOff
+        | Blockers.Removed | Blockers.OtherDisk);
 
     /// <summary>Why an empty node objects to a founding, or which member does; otherwise null.</summary>
-    public string? Doubt { get; init; }
+    public string? Veto { get; init; }
 
     /// <summary>Whether new clients should come to this node.</summary>
-    public bool IsReady => Hindrances == Hindrances.None;
+    public bool IsReady => Blockers == Blockers.None;
 
     /// <summary>Whether it gets no more changes, so that its watches must end. An election is no reason.</summary>
-    public bool IsStalled => Has(Hindrances.Diverged | Hindrances.Repairing | Hindrances.Removed | Hindrances.OtherDisk
-        | Hindrances.NoLeaderForLong | Hindrances.CutOff);
+    public bool IsStalled => Has(Blockers.Diverged | Blockers.Repairing | Blockers.Removed | Blockers.OtherDisk
+        | Blockers.NoLeaderForLong | Blockers.CutOff);
 
     /// <summary>Whether a read would wait for this node's state, so that the leader should answer it.</summary>
-    public bool IsLagging => Has(Hindrances.Behind | Hindrances.OtherDisk | Hindrances.Repairing);
+    public bool IsLagging => Has(Blockers.Behind | Blockers.OtherDisk | Blockers.Repairing);
 
     /// <summary>Whether its state says nothing about the group's, not even who may use it.</summary>
-    public bool LacksData => Has(Hindrances.Incomplete | Hindrances.OtherDisk);
+    public bool LacksData => Has(Blockers.Incomplete | Blockers.OtherDisk);
 
     /// <summary>Whether it waits for the order and knows no member with data, or has just got the order.</summary>
     public bool IsUnfounded =>
-        Has(Hindrances.BeingFounded) || (Has(Hindrances.AwaitsOrder) && !Has(Hindrances.AwaitsHistory));
+        Has(Blockers.BeingFounded) || (Has(Blockers.AwaitsBootstrap) && !Has(Blockers.AwaitsHistory));
 
-    /// <summary>Whether it has one of these hindrances.</summary>
-    public bool Has(Hindrances any) => (Hindrances & any) != 0;
+    /// <summary>Whether it has one of these blockers.</summary>
+    public bool Has(Blockers any) => (Blockers & any) != 0;
 }

@@ -25,7 +25,7 @@ internal enum ShardStep
 /// <param name="To">The member.</param>
 /// <param name="Step">What to do.</param>
 /// <param name="Restore">A random number that tells two restores of the shard apart.</param>
-internal sealed record ShardOrder(string ClusterId, string Group, NodeId To, ShardStep Step, long Restore)
+internal sealed record ReplicaRequest(string ClusterId, string Group, NodeId To, ShardStep Step, long Restore)
 {
     /// <summary>
     /// The members of the new history, or none. An emptied node starts with their addresses, because it votes only at
@@ -56,7 +56,7 @@ internal enum ShardRefusal
     Unreached,
 }
 
-/// <summary>The answer to a <see cref="ShardOrder"/>.</summary>
+/// <summary>The answer to a <see cref="ReplicaRequest"/>.</summary>
 /// <param name="Problem">Why the step has failed, or an empty text.</param>
 /// <param name="Members">The members that the replica has known last, or else those that it would expect.</param>
 /// <param name="LastIndex">The end of its log at that time.</param>

@@ -131,7 +131,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     {
         var (interval, wait) = (_settings.Interval, _settings.Interval);
         // Many groups check at the same multiples of the interval, so that each host gets their requests together.
-        if (_load.Crowd.IsMany)
+        if (_load.LoadScaling.IsMany)
             wait = (interval * (Math.Round(Now / interval) + 1)) - Now;
         Timers.StartSingleTimer(nameof(CheckNow), CheckNow.Instance, wait);
         _driver.ClusterMembers.RequestSent();
@@ -153,8 +153,8 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         if (!isOwn)
             return;
         if (_driver.Strangers(status) is [_, ..] strangers)
-            _node.Tell(new StrangersSeen(strangers));
-        if (status.Serving.Has(Hindrances.AwaitsOrder))
+            _node.Tell(new ForeignNodesSeen(strangers));
+        if (status.Serving.Has(Blockers.AwaitsBootstrap))
             _node.Tell(new GroupSeen(_driver.SeesGroup));
         var decision = _driver.Decide(status, Now);
         _report(decision.Reason);
@@ -176,7 +176,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         _cluster.Down(lost.Address);
     }
 
-    private void CarryOut(AutopilotOrder order, AutopilotDecision decision)
+    private void CarryOut(AutopilotRequest order, AutopilotDecision decision)
     {
         var reason = decision.Reason;
         _log.Info("Group {0}: {1}", _group, reason);

@@ -5,7 +5,7 @@ namespace Raft.Actors.Autopilot;
 /// <summary>A decision of autopilot, with its reason. It is published on the event stream if it has an order.</summary>
 /// <param name="Reason">The action, or what autopilot waits for, as a sentence without a full stop.</param>
 /// <param name="Order">The order to carry out, or null if there is none.</param>
-internal sealed record AutopilotDecision(string Reason, AutopilotOrder? Order = null)
+internal sealed record AutopilotDecision(string Reason, AutopilotRequest? Order = null)
 {
     /// <summary>The state of autopilot, for metrics and alerts.</summary>
     public AutopilotState State { get; init; } = Order is null ? AutopilotState.Waits : AutopilotState.Acts;
@@ -72,4 +72,4 @@ internal enum AutopilotAction
 /// <summary>An order of autopilot.</summary>
 /// <param name="Action">The kind of the order.</param>
 /// <param name="Members">The members after the order, with the voters.</param>
-internal sealed record AutopilotOrder(AutopilotAction Action, ChangeMembership Members);
+internal sealed record AutopilotRequest(AutopilotAction Action, ChangeMembership Members);

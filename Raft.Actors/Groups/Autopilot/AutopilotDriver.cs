@@ -130,10 +130,10 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         if (nodes.FirstOrDefault(n => n.HasGroup) is { Answer: { } member })
             return new($"Waits until the group of {member.Node} adds this node");
         // A node that joins an existing group must not ask for the order just because its own answer came first.
-        if (own.Serving.Has(Hindrances.AwaitsOrder) && nodes.FirstOrDefault(n => n.Answer is null) is { } unheard)
+        if (own.Serving.Has(Blockers.AwaitsBootstrap) && nodes.FirstOrDefault(n => n.Answer is null) is { } unheard)
             return Unanswered(unheard);
-        if (nodes.FirstOrDefault(n => n.Answer?.Doubt is not null) is { Answer: { } objector })
-            return AutopilotDecision.ForOperator($"{objector.Node} objects to a new group: {objector.Doubt}");
+        if (nodes.FirstOrDefault(n => n.Answer?.Veto is not null) is { Answer: { } objector })
+            return AutopilotDecision.ForOperator($"{objector.Node} objects to a new group: {objector.Veto}");
         if (address != settings.Founder)
             return new($"Waits until {settings.Founder} bootstraps the group, or until a leader adds this node");
         if (_seenInGroup is { } former && (settings.AwaitedSeeds.Count > 0 || settings.AwaitedContacts > 0))
@@ -156,7 +156,8 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
         var members = up.Select(n => new Member(n.Name!.Value, n.Address)).ToList();
         return new(
             $"Bootstraps the group with {string.Join(", ", members.Select(m => m.Node))}",
-            new AutopilotOrder(AutopilotAction.Found, new ChangeMembership(members, [.. members.Select(m => m.Node)])));
+            new AutopilotRequest(
+                AutopilotAction.Found, new ChangeMembership(members, [.. members.Select(m => m.Node)])));
     }
 
     /// <summary>Waits for the membership change in progress, or aborts it if its learner has failed.</summary>
@@ -196,7 +197,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     private IEnumerable<AutopilotDecision> Readmit(NodeStatus own) =>
         from member in own.Configuration.Members.Values
         where ClusterMembers.At(member.Place) is { IsUp: true, Answer: { } answer } node && node.Name == member.Node
-            && answer.Serving.Has(Hindrances.OtherDisk) && answer.Term == own.Term && !_health.IsAlive(member.Node)
+            && answer.Serving.Has(Blockers.OtherDisk) && answer.Term == own.Term && !_health.IsAlive(member.Node)
         select Order(
             AutopilotAction.Add, own, Reconfiguration.With(own.Configuration, member,
                 own.Configuration.IsVoter(member.Node)),
@@ -250,7 +251,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
 
     internal static AutopilotDecision Order(
         AutopilotAction action, NodeStatus own, ChangeMembership members, string reason) =>
-        new(reason, new AutopilotOrder(action, members with
+        new(reason, new AutopilotRequest(action, members with
         {
             ExpectedConfigurationIndex = own.LastIndex,
             ExpectedConfiguration = own.Configuration,

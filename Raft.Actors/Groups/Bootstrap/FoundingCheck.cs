@@ -118,7 +118,7 @@ internal sealed class FoundingCheck(
             $"The node at {node.Address} is {name}, and not {node.Name}. Correct raft.node or raft.members.",
         { Founding.ClusterId: var id } when id != group.ClusterId =>
             $"{node} has the cluster id {id}, and this node has {group.ClusterId}. Correct raft.cluster-id.",
-        { Founding.Stage: FoundingStage.Doubts, Doubt: var doubt } => $"{node} objects to a new {group.Name}: {doubt}.",
+        { Founding.Stage: FoundingStage.Doubts, Veto: var veto } => $"{node} objects to a new {group.Name}: {veto}.",
         // Such a node votes and follows, and learns the members from the leader.
         _ when OnlyJoins(node) && !group.Listed.Members.IsEmpty && !group.Nodes.All(OnlyJoins) => null,
         { Founding.Stage: var stage, Configuration: var stored }
@@ -131,7 +131,7 @@ internal sealed class FoundingCheck(
 
     private bool OnlyJoins(KnownNode node) =>
         statuses.GetValueOrDefault(node) is { Configuration.Members.IsEmpty: true } status
-        && status.Serving.Has(Hindrances.AwaitsAdding);
+        && status.Serving.Has(Blockers.AwaitsAdding);
 
     private string HowToChangeList() => data.Values.Any(host => host.Groups.Count > 0)
         ? "If that list is wrong, give the new group another name. Keep the folders: they have other groups' data."

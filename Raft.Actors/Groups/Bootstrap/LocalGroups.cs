@@ -8,7 +8,7 @@ namespace Raft.Actors;
 /// <summary>What a process knows about the founding of its groups, without asking another one.</summary>
 internal static class LocalGroups
 {
-    /// <summary>Describes a group for a <see cref="FoundingOrder"/>.</summary>
+    /// <summary>Describes a group for a <see cref="BootstrapRequest"/>.</summary>
     public static KnownGroup Describe(RaftGroup group)
     {
         var known = new KnownGroup(group.Name, group.Link.Shard?.Name, group.Settings.ClusterId, []);
@@ -55,7 +55,7 @@ internal static class LocalGroups
             return false;
         var all = RaftGroups.Get(group.System).All;
         // The shards of an order are founded one after the other, and the process stays ready meanwhile.
-        var isWhole = group.Link.Serving.Has(Hindrances.BeingFounded) || all.Where(IsOfSameSet).All(IsUnfounded);
+        var isWhole = group.Link.Serving.Has(Blockers.BeingFounded) || all.Where(IsOfSameSet).All(IsUnfounded);
         return isWhole && all.Any(other => !IsOfSameSet(other) && HasHistory(other));
 
         bool IsOfSameSet(RaftGroup other) => group.Link.Shard is { } own && other.Link.Shard?.Name == own.Name;

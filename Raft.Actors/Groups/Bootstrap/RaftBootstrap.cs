@@ -41,7 +41,7 @@ public static class RaftBootstrap
             .ThenBy(group => group.Link.Shard?.Index).ToList();
         if (all is not [var first, ..])
             throw new BootstrapRefusedException(NoGroup);
-        var order = new FoundingOrder(all.ConvertAll(LocalGroups.Describe), only ?? [], dryRun);
+        var order = new BootstrapRequest(all.ConvertAll(LocalGroups.Describe), only ?? [], dryRun);
         await CarryOut(order, all.ToDictionary(group => group.Name), first.Time, limit, cancel).ConfigureAwait(false);
         var result = order.Result ?? throw new BootstrapRefusedException(order.Refusal);
         if (!dryRun)
@@ -50,7 +50,7 @@ public static class RaftBootstrap
     }
 
     private static async Task CarryOut(
-        FoundingOrder order, Dictionary<string, RaftGroup> groups, TimeProvider time, TimeSpan limit,
+        BootstrapRequest order, Dictionary<string, RaftGroup> groups, TimeProvider time, TimeSpan limit,
         CancellationToken cancel)
     {
         var start = time.GetTimestamp();

@@ -62,7 +62,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <param name="machine">A new state machine of the same type as the node's.</param>
     public Task<JournalReport> Replay(IStateMachine machine) => Replay(machine, null);
 
-    /// <summary>Replays the log, and lets a function apply the entries for which the node has a witness.</summary>
+    /// <summary>Replays the log, and lets a function apply the entries for which the node has a digest.</summary>
     internal async Task<JournalReport> Replay(IStateMachine machine, Action<ReplayCheck, EntryLog>? compare)
     {
         LedgerSnapshot? snapshot = null;
@@ -83,8 +83,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
 
         var log = report.Ledger.Log;
         if (compare is not null && report.Damage is null
-            && ReplayCheck.WitnessIn(_images.LoadMark(), report.Ledger, snapshot) is { } witness)
-            compare(new ReplayCheck(witness, applier), log);
+            && ReplayCheck.DigestIn(_images.LoadMark(), report.Ledger, snapshot) is { } digest)
+            compare(new ReplayCheck(digest, applier), log);
         foreach (var entry in log.Slice(Math.Max(applier.AppliedIndex, log.BaseIndex) + 1, int.MaxValue, long.MaxValue))
             applier.Apply(entry);
         return report;

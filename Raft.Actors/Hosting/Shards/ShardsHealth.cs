@@ -45,7 +45,8 @@ internal static class ShardsHealth
 
     private static async Task<HealthCheckResult> Ready(RaftGroup shard) =>
         !shard.Own.IsElsewhere ? NodeChecks.Ready(shard)
-        : shard.Own.Sight is { } placed && (placed.IsServed || placed.Entry is not null || shard.Problems().Count > 0)
+        : shard.Own.Location is { } placed
+            && (placed.IsServed || placed.Entry is not null || shard.Problems().Count > 0)
             ? OfOtherHosts(shard, placed.IsServed)
         : await ServingHealth.ReachesMajority(shard).ConfigureAwait(false) ? HealthCheckResult.Healthy()
         : HealthCheckResult.Unhealthy("this host is no member, and reaches none that has a leader");
@@ -60,8 +61,8 @@ internal static class ShardsHealth
     /// <param name="serving">What keeps the node from serving.</param>
     /// <param name="age">The time since its start.</param>
     internal static bool IsCatchingUp(Serving serving, TimeSpan age) =>
-        !serving.Has(Hindrances.Diverged | Hindrances.Repairing)
-        && (age < LongestStart || (serving.Has(Hindrances.Behind) && !serving.IsStalled));
+        !serving.Has(Blockers.Diverged | Blockers.Repairing)
+        && (age < LongestStart || (serving.Has(Blockers.Behind) && !serving.IsStalled));
 
     private static bool NeedsOtherRelease(RaftGroup shard) => shard.Own.IsElsewhere
         ? shard.Placed?.Latest?.View is { } set && set.LacksClass(set.Self, set.Shards[shard.Link.Shard!.Index])

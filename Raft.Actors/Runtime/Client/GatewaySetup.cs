@@ -14,7 +14,9 @@ internal sealed record GatewaySetup
     /// <summary>Finds the nodes that replace <see cref="Nodes"/>, or null if they never change.</summary>
     public RemoteNodes? Remote { get; init; }
 
-    /// <summary>Returns this process's latest node, for a <see cref="Detour"/>; null for a remote client.</summary>
+    /// <summary>
+    /// Returns this process's latest node, for a <see cref="FailoverRoute"/>; null for a remote client.
+    /// </summary>
     public Func<OwnNode?>? Own { get; init; }
 
     /// <summary>Whether requests that only that node can answer wait for the next one when it has stopped.</summary>

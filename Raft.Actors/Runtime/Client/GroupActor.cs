@@ -82,7 +82,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
             case SubscribeToChanges or SubscribeToLeadership or UnsubscribeFromGroup when _subscribers is null:
                 Refuse("a proxy has no subscriptions: subscribe in the process of a node");
                 break;
-            case SubscribeToChanges or SubscribeToLeadership when _local!.Link!.Sight is not null:
+            case SubscribeToChanges or SubscribeToLeadership when _local!.Link!.Location is not null:
                 Refuse($"a subscription would end unnoticed when its shard moves. {Leadership.FollowTheLeader}");
                 break;
             case var _ when _subscribers is not null && _subscribers.Handle(message, out var problem):

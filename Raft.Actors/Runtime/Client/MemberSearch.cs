@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Client;
 
 /// <summary>What its status says about a node that a client could use.</summary>
-internal enum Fitness
+internal enum Suitability
 {
     /// <summary>It belongs to another history.</summary>
     Foreign,
@@ -62,23 +62,23 @@ internal sealed class MemberSearch<TPlace>
     /// <param name="follows">
     /// Whether the client takes the first history that it meets, and a later one that an operator has put in its place.
     /// </param>
-    public Fitness Judge(NodeStatus status, TPlace from, List<TPlace> members, bool follows)
+    public Suitability Judge(NodeStatus status, TPlace from, List<TPlace> members, bool follows)
     {
         var history = HistoryOf(status);
         var isOurs = History == 0 ? follows
             : history == History || (follows && (_members.Count == 0 || _members.Concat(_referred).Contains(from))
                 && (history == 0 || HasReplacedGroup(status, members)));
         if (!isOurs)
-            return Fitness.Foreign;
+            return Suitability.Foreign;
         _rumours = members;
         if (status.Serving.IsStalled)
-            return Fitness.Stalled;
+            return Suitability.Stalled;
         if (status.Leader is null || !status.Configuration.IsMember(status.Node))
-            return Fitness.Waits;
+            return Suitability.Waits;
         _members = members;
         if (history != 0)
             (History, _start) = (history, StartOf(status.Configuration));
-        return Fitness.Serves;
+        return Suitability.Serves;
     }
 
     /// <summary>

@@ -24,10 +24,11 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || IsPlacedElsewhere;
 
     /// <summary>What its host knows of a shard of a placed set, once that is founded. Otherwise null.</summary>
-    public Consensus.ShardSight? Sight => Link.Sight?.Invoke() is { IsSetFounded: true } sight ? sight : null;
+    public Consensus.ShardLocation? Location =>
+        Link.Location?.Invoke() is { IsSetFounded: true } location ? location : null;
 
     /// <summary>Whether placement has its shard's voters on other hosts.</summary>
-    public bool IsPlacedElsewhere => Sight is { IsElsewhere: true };
+    public bool IsPlacedElsewhere => Location is { IsElsewhere: true };
 
     /// <summary>
     /// Whether it is a replica of a shard that has no log and finds no leader. Its members are only those of the host's
@@ -39,7 +40,7 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     /// Whether it is no member: it is not added yet, or it is removed or deleted. In a placed set a replica counts only
     /// from when it votes.
     /// </summary>
-    public bool IsElsewhere => Sight?.IsElsewhere ?? (Link.IsDeleted
+    public bool IsElsewhere => Location?.IsElsewhere ?? (Link.IsDeleted
         || (!Stopped.IsFaulted && (IsUnlisted || (IsEmptyShard && Link.IsLeftOut))));
 
     /// <summary>
@@ -50,7 +51,7 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         Link.Shard is not null && (IsElsewhere || ((Stopped.IsCompleted || IsEmptyShard) && Link.History is null));
 
     /// <summary>The configurations with the nodes that may serve in its place. The most reliable one is last.</summary>
-    public IEnumerable<ClusterConfiguration> Known => Sight?.Entry is { } placed
+    public IEnumerable<ClusterConfiguration> Known => Location?.Entry is { } placed
         ? [Link.Members ?? ClusterConfiguration.Empty, placed.Members]
         : Neighbours.Append(Link.Members ?? ClusterConfiguration.Empty);
 

@@ -137,7 +137,7 @@ public sealed class RaftClient : IDisposable
 
     /// <summary>This client, for requests that a shard refuses unless it has this number of so many.</summary>
     internal RaftClient AsShard(int number, int count) =>
-        Link is { } own && own.Shard?.DoubtOf(number, count) is null ? this : new(this) { Shard = (number, count) };
+        Link is { } own && own.Shard?.VetoOf(number, count) is null ? this : new(this) { Shard = (number, count) };
 
     /// <summary>This client, for requests that must not leave a node, and that end with it.</summary>
     internal RaftClient OnlyOf(OwnNode node, MemoryPlan memory) =>
@@ -275,7 +275,7 @@ public sealed class RaftClient : IDisposable
 
     private async Task<(NodeStatus? Status, string? Problem)> CaughtUpStatus(TimeSpan timeout, CancellationToken cancel)
     {
-        if (Reach != Reach.AnyMember && Link?.Serving.Has(Hindrances.OtherDisk) == true)
+        if (Reach != Reach.AnyMember && Link?.Serving.Has(Blockers.OtherDisk) == true)
             return (null, "this node has lost its disk, and does not know the members: ask another node");
         try
         {

@@ -30,7 +30,7 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
 
     /// <summary>Takes the answer to <see cref="AnyStatus"/>. Returns whether its sender can serve requests.</summary>
     public bool Learn(ClientAnswer answer, IActorRef sender) =>
-        !(_isLost = answer is not NodeStatus status || Judge(status, AddressOf(sender)) != Fitness.Serves);
+        !(_isLost = answer is not NodeStatus status || Judge(status, AddressOf(sender)) != Suitability.Serves);
 
     /// <summary>
     /// The receiver of a request. One about a single node, such as its status or its log, goes only to a seed: the user
@@ -48,20 +48,20 @@ internal sealed class RemoteNodes(ActorSystem system, string group, Func<IReadOn
         return node.IsRemote() || node.IsNobody() ? node : Resolve(AddressOf(node));
     }
 
-    private Fitness Judge(NodeStatus status, Address from)
+    private Suitability Judge(NodeStatus status, Address from)
     {
         if (status.Referral is { } elsewhere)
         {
             var voters = elsewhere.Voters.Remove(status.Node)
                 .Select(voter => AddressOf(elsewhere.Members[voter], from));
             _search.Refer([.. voters.OfType<Address>()]);
-            return Fitness.Stalled;
+            return Suitability.Stalled;
         }
 
         var members = status.Configuration.Members.Values
             .Select(member => member.Node == status.Node ? from : AddressOf(member, from)).OfType<Address>();
         var fitness = _search.Judge(status, from, [.. members], follows: true);
-        if (fitness == Fitness.Foreign && status.History is { } other && other != _refused)
+        if (fitness == Suitability.Foreign && status.History is { } other && other != _refused)
         {
             _refused = other;
             system.Log.Error(

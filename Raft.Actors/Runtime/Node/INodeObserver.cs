@@ -13,5 +13,5 @@ internal interface INodeObserver
 
     /// <summary>A turn has ended: its events are durable and its messages are sent.</summary>
     /// <param name="picture">The state of the node after the turn.</param>
-    void TurnEnded(NodePicture picture);
+    void TurnEnded(TurnRecord picture);
 }

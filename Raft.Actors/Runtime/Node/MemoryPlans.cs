@@ -45,6 +45,6 @@ internal sealed class MemoryPlans(bool isSimulated) : IExtension
         public static readonly Provider Instance = new();
 
         public override MemoryPlans CreateExtension(ExtendedActorSystem system) =>
-            new(system.Settings.Setup.Get<NodeSurroundings>().HasValue);
+            new(system.Settings.Setup.Get<NodeEnvironment>().HasValue);
     }
 }

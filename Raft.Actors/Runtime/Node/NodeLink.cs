@@ -17,7 +17,7 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile Protocol.ClusterConfiguration? _members;
     private volatile Protocol.Divergence? _divergence;
-    private volatile Protocol.Hindrances _hindrances = Protocol.Serving.Starting.Hindrances;
+    private volatile Protocol.Blockers _hindrances = Protocol.Serving.Starting.Blockers;
     private volatile bool _isDeleted;
     private volatile bool _isLeftOut;
     private volatile bool _isReleased;
@@ -40,7 +40,7 @@ internal sealed class NodeLink(TimeProvider time)
     public Driver.ShardPlace? Shard { get; init; }
 
     /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
-    public Func<Consensus.ShardSight>? Sight { get; init; }
+    public Func<Consensus.ShardLocation>? Location { get; init; }
 
     /// <summary>In a placed set: the feature levels and the classes of the state machine, once it is created.</summary>
     public KnownRelease? Levels { get; private set; }
@@ -132,7 +132,7 @@ internal sealed class NodeLink(TimeProvider time)
     public Protocol.Serving Serving
     {
         get => new(_hindrances);
-        set => _hindrances = value.Hindrances;
+        set => _hindrances = value.Blockers;
     }
 
     /// <summary>Observes the turns of a node whose setup has no observer, or null.</summary>
@@ -160,7 +160,7 @@ internal sealed class NodeLink(TimeProvider time)
     public IStateMachine Create()
     {
         var machine = Factory!();
-        if (Sight is not null)
+        if (Location is not null)
             Levels = new(
                 new(machine.Level, Protocol.FeatureLevel.KnownLibrary),
                 Driver.Succession.ClassesOf(machine.Abilities.Succession));

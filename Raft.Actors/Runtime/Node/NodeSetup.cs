@@ -55,11 +55,11 @@ internal sealed record NodeSetup
     /// <summary>Lists the data of the group that stopped nodes have in folders beside the node's own.</summary>
     public Func<IEnumerable<StoredNode>> DataBeside { get; init; } = () => [];
 
-    /// <summary>For an empty shard: returns its <see cref="ShardDoubt"/>, or null. It may block.</summary>
-    public Func<string?> SetDoubt { get; init; } = () => null;
+    /// <summary>For an empty shard: returns its <see cref="EmptyShardCheck"/>, or null. It may block.</summary>
+    public Func<string?> SetVeto { get; init; } = () => null;
 
-    /// <inheritdoc cref="Consensus.Founding.HostDoubt"/>
-    public Func<string?>? HostDoubt { get; init; }
+    /// <inheritdoc cref="Consensus.Founding.HostVeto"/>
+    public Func<string?>? HostVeto { get; init; }
 
     /// <summary>For a shard: called after each turn while <see cref="Consensus.Founding.IsBeingAdded"/>.</summary>
     public Action? WasAdded { get; init; }
@@ -83,7 +83,7 @@ internal sealed record NodeServices(
     Func<Protocol.IClientRequest, Task<Protocol.ClientAnswer>?> Around) : INoSerializationVerificationNeeded;
 
 /// <summary>Replaces the network, the disk and the random numbers of all nodes of an actor system in a test.</summary>
-internal sealed class NodeSurroundings(Func<NodeSetup, NodeSetup> adjust) : Akka.Actor.Setup.Setup
+internal sealed class NodeEnvironment(Func<NodeSetup, NodeSetup> adjust) : Akka.Actor.Setup.Setup
 {
     public NodeSetup Adjust(NodeSetup setup) => adjust(setup);
 }

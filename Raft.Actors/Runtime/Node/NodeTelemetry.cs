@@ -11,13 +11,13 @@ namespace Raft.Actors.Node;
 
 /// <summary>
 /// Publishes the activity of a node as metrics, traces, log lines and pictures for the dashboard. It decides nothing,
-/// and afterwards shows the <see cref="NodeOutlet"/> what concerns the application.
+/// and afterwards shows the <see cref="NodePublisher"/> what concerns the application.
 /// </summary>
 internal sealed class NodeTelemetry : TurnObserver
 {
     private readonly NodeSetup _setup;
     private readonly ILoggingAdapter _log;
-    private readonly NodeOutlet _outlet;
+    private readonly NodePublisher _outlet;
     private readonly NodeMetrics _metrics;
     private readonly ReplicationTimes _replicationTimes;
     private readonly NodeTraces _traces;
@@ -27,7 +27,7 @@ internal sealed class NodeTelemetry : TurnObserver
     private NodeId? _leader;
     private int _strangers;
 
-    public NodeTelemetry(NodeSetup setup, ILoggingAdapter log, NodeOutlet outlet)
+    public NodeTelemetry(NodeSetup setup, ILoggingAdapter log, NodePublisher outlet)
     {
         (_setup, _log, _outlet) = (setup, log, outlet);
         _metrics = new NodeMetrics(setup.Group, setup.Settings.Node);
@@ -181,7 +181,7 @@ internal sealed class NodeTelemetry : TurnObserver
     private void Draw(Turn turn)
     {
         if ((_setup.Observer ?? _setup.Link.Observer) is { IsWatched: true } observer)
-            observer.TurnEnded(NodePicture.Of(_driver, turn));
+            observer.TurnEnded(TurnRecord.Of(_driver, turn));
     }
 
     /// <summary>Warns before the state machine is so slow that the others elect another leader.</summary>

@@ -36,7 +36,7 @@ internal sealed class NodeWaits(HostLoad load, Func<TimeSpan> clock, TimeSpan ti
             _askedAt = null;                    // it follows a leader now
     }
 
-    private TimeSpan? Start() => load.Crowd.IsMany ? clock() : null;
+    private TimeSpan? Start() => load.LoadScaling.IsMany ? clock() : null;
 
     private void End(ref TimeSpan? since, TimeSpan usual)
     {

@@ -93,7 +93,7 @@ internal sealed partial class RaftNode
             case PeerLost lost: _driver.Receive(lost); break;
             case Due: _driver.Wake(); break;
             case CampaignNow or StepDownNow or BootstrapGroup or PrepareStop: _driver.Receive((Signal)message); break;
-            case StopAnnounced or PeerActive or StrangersSeen or GroupSeen: _driver.Receive((Signal)message); break;
+            case StopAnnounced or PeerActive or ForeignNodesSeen or GroupSeen: _driver.Receive((Signal)message); break;
             case FetchPart fetch: _answers.Fetch(Sender, fetch); break;
             case ReleaseAnswer release: _answers.Release(Sender, release); break;
             case CallBatch batch: Receive(batch); break;
@@ -106,7 +106,7 @@ internal sealed partial class RaftNode
                 _telemetry.Unauthenticated(Sender.Path.Address, rejected.HasTag);
                 _driver.Gate.Dropped.WrongSecret(_setup.Peers.At(Sender.Path.Address));
                 break;
-            case StopNode: _driver.SaveWitness(() => Context.Parent.Tell(ReadyToStop.Instance, Self)); break;
+            case StopNode: _driver.SaveDigest(() => Context.Parent.Tell(ReadyToStop.Instance, Self)); break;
             case Suspend: SuspendNode(); break;
             case DiscardState order: _driver.DiscardState(order.Reason); break;
             case RestartNow: RestartNode(); break;

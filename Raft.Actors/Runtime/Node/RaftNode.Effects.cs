@@ -32,7 +32,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public DateTimeOffset UtcNow => _time.GetUtcNow();
 
-    public Crowd Crowd => _load.Crowd;
+    public LoadScaling LoadScaling => _load.LoadScaling;
 
     public IMarkSharing? MarkSharing => _marks is { HasSeveralNodes: true } ? this : null;
 
@@ -96,7 +96,7 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         _waits.Writes();
         _setup.Link.Health.Disk.Writes();
         _pendingEffects++;
-        if (!Crowd.IsMany)
+        if (!LoadScaling.IsMany)
             Handover.Offer(Journal);            // among many groups, another node needs this thread
         if (events is [var only])
             PersistAsync(only, Persisted);      // the usual case, for which Akka builds fewer collections

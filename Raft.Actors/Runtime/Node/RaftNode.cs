@@ -24,7 +24,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly NodeSetup _setup;
     private readonly NodeDriver _driver;
     private readonly NodeTelemetry _telemetry;
-    private readonly NodeOutlet _outlet;
+    private readonly NodePublisher _outlet;
     private readonly Transport _transport = Transport.Of(Context.System);
     private readonly Bundles _bundles = Bundles.Of(Context.System);
     private readonly HostLoad _load = HostLoad.Of(Context.System);
@@ -44,7 +44,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         (_setup, _waits) = (setup, new(_load, setup.Clock, SchedulerStep));
         JournalPluginId = setup.Settings.JournalPluginId;
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
-        _outlet = new NodeOutlet(setup, Context, BecomeRole);
+        _outlet = new NodePublisher(setup, Context, BecomeRole);
         _telemetry = new NodeTelemetry(setup, Context.GetLogger(), _outlet);
         (_answers, _relays) = (new(Self, setup, _transport, _bundles), new(Context, setup.Clock));
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
@@ -189,10 +189,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _driver.BeforeFirstRole = next => After(_setup.WhenAllReplayed(), next);
         _driver.Start(
             _setup.Random.NextInt64(1, long.MaxValue), _setup.Repairs,
-            () => FolderDoubt.Of(
+            () => EmptyNodeCheck.Of(
                 _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()])
-                ?? _setup.SetDoubt(),
-            _setup.HostDoubt);
+                ?? _setup.SetVeto(),
+            _setup.HostVeto);
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

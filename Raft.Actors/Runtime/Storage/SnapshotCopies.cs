@@ -104,7 +104,7 @@ internal sealed class SnapshotCopies(string database)
             DurableFile.MakeFolder(_folder);
             // The copy is not updated as the journal grows, so clear its position. It then serves only to keep the
             // node's standing, and not to detect lost events.
-            DurableFile.Write(VerdictOf(owner), RaftCodec.Encode(mark with { Position = 0, Witness = null }));
+            DurableFile.Write(VerdictOf(owner), RaftCodec.Encode(mark with { Position = 0, Digest = null }));
         }
         else
             DurableFile.Delete(VerdictOf(owner));

@@ -134,7 +134,7 @@ public sealed class SqliteJournal : ActorBase
             return;
         WriteMessages[] writes = [.. _waiting];
         _waiting.Clear();
-        _pace.Begins(writes.Length, _load.Crowd);
+        _pace.Begins(writes.Length, _load.LoadScaling);
         var refused = Insert(writes);
         if (refused is not null && writes.Length > 1)
         {

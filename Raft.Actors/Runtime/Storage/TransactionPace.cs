@@ -13,8 +13,8 @@ internal sealed class TransactionPace(Func<TimeSpan> clock)
     private TimeSpan _nextAt;
 
     /// <summary>A transaction with this number of writes begins.</summary>
-    public void Begins(int writes, Crowd crowd) =>
-        _nextAt = writes > 1 ? clock() + crowd.TransactionInterval : TimeSpan.Zero;
+    public void Begins(int writes, LoadScaling scaling) =>
+        _nextAt = writes > 1 ? clock() + scaling.TransactionInterval : TimeSpan.Zero;
 
     /// <summary>The milliseconds to wait before the next transaction. A second call returns 0.</summary>
     public int TakePause()

@@ -21,7 +21,7 @@ internal sealed class HostLoad(Func<TimeSpan> clock) : IExtension
     private long _sampledAtTicks;
 
     /// <summary>The present values.</summary>
-    public Crowd Crowd => new(Volatile.Read(ref _nodes), new TimeSpan(Volatile.Read(ref _lagTicks)));
+    public LoadScaling LoadScaling => new(Volatile.Read(ref _nodes), new TimeSpan(Volatile.Read(ref _lagTicks)));
 
     public static HostLoad Of(ActorSystem system) => Provider.Instance.Apply(system);
 
@@ -34,7 +34,7 @@ internal sealed class HostLoad(Func<TimeSpan> clock) : IExtension
     /// <summary>A node has waited for this time. Of two simultaneous calls, one may be lost.</summary>
     public void Waited(TimeSpan time)
     {
-        if (!Crowd.IsMany)
+        if (!LoadScaling.IsMany)
             return;
         var (now, lag) = (clock().Ticks, Volatile.Read(ref _lagTicks));
         var elapsed = now - Interlocked.Exchange(ref _sampledAtTicks, now);

@@ -30,9 +30,9 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     public long DueMs => _lanes.Values.Select(lane => lane.DueMs).Append(long.MaxValue).Min();
 
     /// <summary>Returns the attempts that begin now. Call <see cref="Ended"/> for each.</summary>
-    public List<EffectAttempt> Take(Agenda agenda, long nowMs)
+    public List<EffectAttempt> Take(PendingWork work, long nowMs)
     {
-        foreach (var effect in agenda.EffectsAfter(_latest))
+        foreach (var effect in work.EffectsAfter(_latest))
         {
             Add(new EffectAttempt(effect), nowMs);
             _latest = effect.Id;
@@ -44,7 +44,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
             while (lane.DueMs <= nowMs)
             {
                 var next = lane.Waiting.Dequeue();
-                if (agenda.Has(next.Effect.Id))
+                if (work.Has(next.Effect.Id))
                 {
                     lane.Free--;
                     begun.Add(next);

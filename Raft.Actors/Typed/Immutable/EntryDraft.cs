@@ -24,7 +24,8 @@ internal readonly struct EntryDraft(
         var entry = Decide(proposed with { Stamp = null, Effects = default, Unhandled = null });
         var first = Try(entry);
         return entry.Cause != EntryCause.Client && first.Entry.Cause == entry.Cause
-            && FailureHandlers.In(before.Agenda, entry, first.Step.Failure, context.Index, machine.Group) is { } ended
+            && FailureHandlers.In(
+                before.PendingWork, entry, first.Step.Failure, context.Index, machine.Group) is { } ended
             ? Handle(entry, first, ended.Failure, ended.Subject)
             : first;
     }
@@ -36,10 +37,10 @@ internal readonly struct EntryDraft(
     private MachineEntry Decide(MachineEntry proposed) => proposed switch
     {
         { Cause: EntryCause.Client } => proposed,
-        { Operator: not null } => EffectOrder.Judge(proposed, before.Agenda, machine.Attempts),
-        { Cause: EntryCause.Effect } when before.Agenda.Has(proposed.Effect) => proposed,
-        { Cause: EntryCause.ResetTime or EntryCause.Dismiss } => MachineOrders.Judge(proposed, leader),
-        { Cause: EntryCause.Tick } => FireTimer(before.Agenda, context.ClockMs),
+        { Operator: not null } => EffectRequest.Judge(proposed, before.PendingWork, machine.Attempts),
+        { Cause: EntryCause.Effect } when before.PendingWork.Has(proposed.Effect) => proposed,
+        { Cause: EntryCause.ResetTime or EntryCause.Dismiss } => AdminRequests.Judge(proposed, leader),
+        { Cause: EntryCause.Tick } => FireTimer(before.PendingWork, context.ClockMs),
         _ => new MachineEntry(EntryCause.Tick),
     };
 
@@ -47,12 +48,12 @@ internal readonly struct EntryDraft(
     /// Only the leader compares times, and the log names the timer. So a version with other delays replays the same
     /// commands.
     /// </summary>
-    private MachineEntry FireTimer(Agenda agenda, long clockMs)
+    private MachineEntry FireTimer(PendingWork work, long clockMs)
     {
-        var utcMs = agenda.UtcTimers.IsEmpty ? null : leader?.UtcMs();
-        if (agenda.FirstDue(clockMs, utcMs) is not { } first)
+        var utcMs = work.UtcTimers.IsEmpty ? null : leader?.UtcMs();
+        if (work.FirstDue(clockMs, utcMs) is not { } first)
             return new MachineEntry(EntryCause.Tick);
-        var stamp = first.IsUtc ? new Stamp(agenda.UtcMsAt(utcMs!.Value), default) : null;
+        var stamp = first.IsUtc ? new Stamp(work.UtcMsAt(utcMs!.Value), default) : null;
         return new MachineEntry(EntryCause.Timer, Timer: first.Name) { Stamp = stamp };
     }
 
@@ -75,7 +76,7 @@ internal readonly struct EntryDraft(
         if (!step.HasEmitted || !Records)
             return new(entry, step);
         var roomBytes = Math.Min(leader!.MaxCommandBytes - command.Length, leader.SpareBytes);
-        entry = entry with { Effects = RecordedEffects.Write(step.Agenda, context.Index, roomBytes) };
+        entry = entry with { Effects = RecordedEffects.Write(step.PendingWork, context.Index, roomBytes) };
         return new(entry, RecordedEffects.Adopt(step, context.Index, entry.Effects, machine.Handlers));
     }
 
@@ -93,7 +94,7 @@ internal readonly struct EntryDraft(
         ReadOnlyMemory<byte> command;
         try
         {
-            using var scope = new HandlerScope(machine, before.State, before.Agenda, null);
+            using var scope = new HandlerScope(machine, before.State, before.PendingWork, null);
             if (machine.Handlers.Failures.For(failure, subject) is not { } handler)
                 return Unhandled(first, failure);
             if (handler() is not { } next)

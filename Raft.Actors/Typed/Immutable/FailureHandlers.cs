@@ -9,13 +9,13 @@ internal sealed class FailureHandlers(Handlers handlers)
     private readonly List<(Type Type, bool IsEffect, Func<object, RaftFailure, IAnyRaftCommand?> Run)> _all = [];
 
     /// <summary>The failure with which an entry ends a timer or an effect, or null.</summary>
-    /// <param name="before">The agenda before the entry.</param>
+    /// <param name="before">The pending work before the entry.</param>
     /// <param name="entry">The entry as it was proposed.</param>
     /// <param name="reason">Why its command has failed, or null.</param>
     /// <param name="index">Its position.</param>
     /// <param name="group">The name of the group.</param>
     public static (UnhandledFailure Failure, ReadOnlyMemory<byte> Subject)? In(
-        Agenda before, MachineEntry entry, string? reason, long index, string group)
+        PendingWork before, MachineEntry entry, string? reason, long index, string group)
     {
         return entry.Cause switch
         {

@@ -22,12 +22,12 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     private bool _isUnconfirmed;                // the time in the stamp
 
     /// <summary>Begins a handler. Without a context it can only read.</summary>
-    public HandlerScope(MachineCore machine, object state, Agenda agenda, CommandContext? context) =>
-        (_machine, State, Agenda, _context, Current) = (machine, state, agenda, context, this);
+    public HandlerScope(MachineCore machine, object state, PendingWork work, CommandContext? context) =>
+        (_machine, State, PendingWork, _context, Current) = (machine, state, work, context, this);
 
     public object State { get; set; }
 
-    public Agenda Agenda { get; set; }
+    public PendingWork PendingWork { get; set; }
 
     public CommandContext Context => _context!.Value;
 
@@ -75,7 +75,7 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
         if (Stamp is { UtcMs: > 0 })
             return;
         var agreedMs = (Leader ?? throw NotInTheEntry("time of day")).UtcMs();
-        Stamp = new Stamp(Agenda.UtcMsAt(agreedMs ?? Agenda.LeastUtcMs), Stamp?.Seed ?? default);
+        Stamp = new Stamp(PendingWork.UtcMsAt(agreedMs ?? PendingWork.LeastUtcMs), Stamp?.Seed ?? default);
         _isUnconfirmed = agreedMs is null;
     }
 

@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>All that a <see cref="RaftMachine{TState}"/> is after an entry, and what the entry has done.</summary>
-internal sealed record MachineStep(object State, Agenda Agenda)
+internal sealed record MachineStep(object State, PendingWork PendingWork)
 {
     /// <summary>The command that has succeeded, or null.</summary>
     public IAnyRaftCommand? Command { get; init; }
@@ -44,7 +44,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     private const long PostponeMs = 10_000;
 
     private readonly RehearsedSteps _rehearsed = new();
-    private readonly MachineStep _empty = new(initial, Agenda.Empty);
+    private readonly MachineStep _empty = new(initial, PendingWork.Empty);
 
     public Handlers Handlers => handlers;
 
@@ -67,7 +67,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     {
         get;
         private set => (field, Steps) = (value, Steps + 1);
-    } = new(initial, Agenda.Empty);
+    } = new(initial, PendingWork.Empty);
 
     /// <summary>How often <see cref="Last"/> has changed.</summary>
     public long Steps { get; private set; }
@@ -113,7 +113,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             return Attempts?.Answer(query) ?? TypedBytes.Refusal("this node runs no effects");
         if (handlers.OfQuery(query) is not { } handler)
             return TypedBytes.Refusal($"the state machine has no handler for the query '{TypedBytes.NameIn(query)}'");
-        using var scope = new HandlerScope(this, step.State, step.Agenda, null);
+        using var scope = new HandlerScope(this, step.State, step.PendingWork, null);
         var read = handlers.Bytes.Read(query, handler.Type);
         return read.Value is { } known
             ? handlers.Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer)
@@ -123,7 +123,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     /// <summary>Calls a member of the user that reads the state. Its exception would stop all nodes.</summary>
     public TResult Look<T, TResult>(string member, T argument, Func<T, TResult> look, TResult otherwise)
     {
-        using var scope = new HandlerScope(this, Last.State, Last.Agenda, null);
+        using var scope = new HandlerScope(this, Last.State, Last.PendingWork, null);
         try
         {
             return look(argument);
@@ -146,7 +146,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         Begin();
         Last = _empty;                          // so that the old and the new state are not in memory together
         var read = StreamedState.Read(handlers.Bytes, image, handlers.State);
-        Last = new MachineStep(read.Value ?? throw read.UnreadableState(), Agenda.ReadFrom(image));
+        Last = new MachineStep(read.Value ?? throw read.UnreadableState(), PendingWork.ReadFrom(image));
     }
 
     public static string Short(string reason) =>
@@ -159,28 +159,29 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     {
         thrown = null;
         if (entry.Cause is EntryCause.ResetTime or EntryCause.Dismiss)
-            return MachineOrders.Apply(before, entry);
-        var (agenda, command) = entry.Cause switch
+            return AdminRequests.Apply(before, entry);
+        var (work, command) = entry.Cause switch
         {
-            EntryCause.Client or EntryCause.Deferred => (before.Agenda, entry.Command),
-            EntryCause.Timer when before.Agenda.TimerOf(entry.Timer) is { } timer =>
-                (before.Agenda.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
-            EntryCause.Postponed when before.Agenda.TimerOf(entry.Timer) is { } timer =>
-                (before.Agenda.With(timer with { DueMs = context.ClockMs + PostponeMs, IsUtc = false }), entry.Command),
+            EntryCause.Client or EntryCause.Deferred => (before.PendingWork, entry.Command),
+            EntryCause.Timer when before.PendingWork.TimerOf(entry.Timer) is { } timer =>
+                (before.PendingWork.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
+            EntryCause.Postponed when before.PendingWork.TimerOf(entry.Timer) is { } timer =>
+                (before.PendingWork.With(
+                    timer with { DueMs = context.ClockMs + PostponeMs, IsUtc = false }), entry.Command),
             EntryCause.Timer => throw new InvalidDataException(
                 $"the timer '{entry.Timer}' has fired, but this node has not started it. "
                 + IStateMachine.WhyNotRepeatable),
-            EntryCause.Effect => (before.Agenda.WithoutEffect(entry.Effect), entry.Command),
-            _ => (before.Agenda, default),
+            EntryCause.Effect => (before.PendingWork.WithoutEffect(entry.Effect), entry.Command),
+            _ => (before.PendingWork, default),
         };
-        agenda = agenda.At(entry.Stamp?.UtcMs ?? 0);
+        work = work.At(entry.Stamp?.UtcMs ?? 0);
         if (entry.Unhandled is { } unhandled)
-            agenda = agenda with { Failures = agenda.Failures.With(unhandled) };
+            work = work with { Failures = work.Failures.With(unhandled) };
         var failure = TypedBytes.ReasonIn(command);
         try
         {
             if (failure is null && (entry.Cause == EntryCause.Client || !command.IsEmpty))
-                return Run(before.State, agenda, context, entry with { Command = command }, isInLog, leader);
+                return Run(before.State, work, context, entry with { Command = command }, isInLog, leader);
         }
         catch (CommandFailedException rejected) when (!isInLog)
         {
@@ -200,7 +201,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
                 $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
         }
 
-        return new MachineStep(before.State, agenda)
+        return new MachineStep(before.State, work)
         {
             Failure = failure,
             Ordered = entry.Operator is null ? null : entry.Effect,
@@ -219,24 +220,24 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
     }
 
     private MachineStep Run(
-        object state, Agenda agenda, CommandContext context, MachineEntry entry, bool isInLog, ILeaderInputs? leader)
+        object state, PendingWork work, CommandContext context, MachineEntry entry, bool isInLog, ILeaderInputs? leader)
     {
-        using var scope = new HandlerScope(this, state, agenda, context) { Stamp = entry.Stamp, Leader = leader };
+        using var scope = new HandlerScope(this, state, work, context) { Stamp = entry.Stamp, Leader = leader };
         var allocatedBefore = Budget.Allocated();
         var command = entry.Command;
         var (handler, read) = handlers.ReadCommand(command);
         if (read.Value is not IAnyRaftCommand known)
             return !isInLog ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
                 : read.IsUnknown ? throw read.UnreadableCommand()
-                : new MachineStep(state, agenda) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
+                : new MachineStep(state, work) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
         var reply = handler!.Run(known);
         if (scope.Missing is { } caught)
             throw caught;
-        return new MachineStep(scope.State, scope.Agenda.At(scope.Stamp?.UtcMs ?? 0))
+        return new MachineStep(scope.State, scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0))
         {
             AllocatedBytes = Budget.Allocated() - allocatedBefore,
             Stamp = scope.Stamp,
-            HasEmitted = scope.Agenda.Effects != agenda.Effects,
+            HasEmitted = scope.PendingWork.Effects != work.Effects,
             Ordered = entry.Operator is null ? null : entry.Effect,
             Command = known,
             CommandBytes = command,
@@ -250,7 +251,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         public void WriteTo(Stream target)
         {
             // Only a replay of their entry by the right release can bring these back.
-            if (step.Agenda.Unknown > 0)
+            if (step.PendingWork.Unknown > 0)
                 throw new UnrestorableStateException(
                     "it would lack pending effects that this release cannot reproduce. Let them end on a node that "
                     + "knows them, or give them up");
@@ -258,7 +259,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             if (handlers.Checks.Refusal(state.DifferenceOnReading()) is { } reason)
                 throw new UnrestorableStateException(reason);
             state.WriteTo(target);
-            step.Agenda.WriteTo(target);
+            step.PendingWork.WriteTo(target);
         }
     }
 }

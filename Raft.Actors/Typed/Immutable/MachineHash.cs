@@ -12,7 +12,7 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
     /// <summary>The user's hash.</summary>
     public ulong StateHash => versions.Current is { Machine: IHashedState machine, Core: var core }
         ? core.Look(nameof(StateHash), machine, static own => own.StateHash, 0UL)
-            + (core.Records ? core.Last.Agenda.Outline : 0)
+            + (core.Records ? core.Last.PendingWork.Outline : 0)
         : 0;
 
     /// <summary>See <see cref="MachineAbilities.HashLevel"/>.</summary>
@@ -32,16 +32,16 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
         if (!_withJson.Contains(versions.Current))
             return () => default;
         var core = versions.Current.Core;
-        var (state, agenda) = (core.Last.State, core.Records ? core.Last.Agenda : Agenda.Empty);
+        var (state, work) = (core.Last.State, core.Records ? core.Last.PendingWork : PendingWork.Empty);
         var (handlers, isInvariant) = (core.Handlers, core.Records);
-        return () => Of(handlers, state, agenda, isInvariant);
+        return () => Of(handlers, state, work, isInvariant);
     }
 
-    /// <summary>The hash of a state's JSON and of its agenda, and the bytes that it covers. It is slow.</summary>
-    public static (ulong Hash, long Bytes) Of(Handlers handlers, object state, Agenda agenda, bool isInvariant)
+    /// <summary>The hash of a state's JSON and of its pending work, and the bytes that it covers. It is slow.</summary>
+    public static (ulong Hash, long Bytes) Of(Handlers handlers, object state, PendingWork work, bool isInvariant)
     {
         var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
-        var pending = AgendaHash.Of(agenda, handlers);
+        var pending = PendingWorkHash.Of(work, handlers);
         return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
     }
 }

@@ -111,7 +111,7 @@ public abstract class RaftMachine : IObjectMachine
         ChecksSnapshots = () => true,
         Rehearsal = Versions,
         Succession = Versions,
-        Agenda = new AppliedAgenda(Versions),
+        PendingWork = new AppliedPendingWork(Versions),
         Configure = Versions.Configure,
         Copies = 2,
     };
@@ -244,7 +244,7 @@ public abstract class RaftMachine : IObjectMachine
         if (delay == Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(nameof(delay), "A timer must end. Use CancelTimer for none");
         var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
-        scope.Agenda = scope.Agenda.With(new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command)));
+        scope.PendingWork = scope.PendingWork.With(new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command)));
     }
 
     /// <summary>
@@ -263,14 +263,14 @@ public abstract class RaftMachine : IObjectMachine
         scope.StampTime();
         var dueMs = due.ToUnixTimeMilliseconds() + (due.UtcTicks % TimeSpan.TicksPerMillisecond == 0 ? 0 : 1);
         var timer = new PendingTimer(name, dueMs, Core.Handlers.WriteCommand(command), IsUtc: true);
-        scope.Agenda = scope.Agenda.With(timer);
+        scope.PendingWork = scope.PendingWork.With(timer);
     }
 
     /// <summary>Cancels a timer, if it exists. Its command is then never applied.</summary>
     protected void CancelTimer(string name)
     {
         var scope = HandlerScope.ToChange(Core);
-        scope.Agenda = scope.Agenda.WithoutTimer(name);
+        scope.PendingWork = scope.PendingWork.WithoutTimer(name);
     }
 
     /// <summary>
@@ -283,7 +283,8 @@ public abstract class RaftMachine : IObjectMachine
     protected void Emit(IRaftEffect effect)
     {
         var scope = HandlerScope.ToChange(Core);
-        scope.Agenda = scope.Agenda.With(new PendingEffect(scope.NextEffect(), Core.Handlers.WriteEffect(effect)));
+        scope.PendingWork =
+            scope.PendingWork.With(new PendingEffect(scope.NextEffect(), Core.Handlers.WriteEffect(effect)));
     }
 
     /// <summary>

@@ -14,12 +14,12 @@ internal static class RecordedEffects
     private const int LengthBytes = 5;
 
     /// <summary>Records the effects that the command at an index has emitted.</summary>
-    /// <param name="agenda">The agenda after the command.</param>
+    /// <param name="work">The pending work after the command.</param>
     /// <param name="index">The command's position.</param>
     /// <param name="roomBytes">How much its entry may grow.</param>
-    public static ReadOnlyMemory<byte> Write(Agenda agenda, long index, long roomBytes)
+    public static ReadOnlyMemory<byte> Write(PendingWork work, long index, long roomBytes)
     {
-        var effects = OwnIn(agenda, index).ConvertAll(own => own.Effect);
+        var effects = OwnIn(work, index).ConvertAll(own => own.Effect);
         var bytes = effects.Sum(effect => (long)effect.Length + LengthBytes);
         var isWhole = bytes <= roomBytes;
         var to = new CompactWriter(isWhole ? (int)bytes + 8 : 16).Number(effects.Count).Flag(isWhole);
@@ -33,20 +33,20 @@ internal static class RecordedEffects
     /// <exception cref="InvalidDataException">The record is damaged.</exception>
     public static MachineStep Adopt(MachineStep step, long index, ReadOnlyMemory<byte> record, Handlers handlers)
     {
-        var own = OwnIn(step.Agenda, index);
+        var own = OwnIn(step.PendingWork, index);
         var emitted = own.ConvertAll(effect => effect.Effect);
         var recorded = Read(record, emitted);
         // The numbers have a gap if a handler has caught an exception of Emit.
         if (AreEqual(emitted, recorded) && (own.Count == 0 || own[^1].Id.Number == own.Count))
             return step;
-        var agenda = own.Aggregate(step.Agenda, (rest, effect) => rest.WithoutEffect(effect.Id));
+        var work = own.Aggregate(step.PendingWork, (rest, effect) => rest.WithoutEffect(effect.Id));
         for (var i = 0; i < recorded.Count; i++)
-            agenda = agenda.With(new PendingEffect(new(index, i + 1), recorded[i].ToArray()));     // see EntryRows
-        var agrees = AreEqual(emitted, recorded.ConvertAll(effect => AgendaHash.EffectAsToday(handlers, effect)));
-        return step with { Agenda = agenda, Disagreement = agrees ? null : Explain(step, emitted, recorded) };
+            work = work.With(new PendingEffect(new(index, i + 1), recorded[i].ToArray()));     // see EntryRows
+        var agrees = AreEqual(emitted, recorded.ConvertAll(effect => PendingWorkHash.EffectAsToday(handlers, effect)));
+        return step with { PendingWork = work, Disagreement = agrees ? null : Explain(step, emitted, recorded) };
     }
 
-    private static List<PendingEffect> OwnIn(Agenda agenda, long index) => [.. agenda.EffectsAfter(new(index, 0))];
+    private static List<PendingEffect> OwnIn(PendingWork work, long index) => [.. work.EffectsAfter(new(index, 0))];
 
     /// <summary>The leader's effects. Each has no bytes if only a checksum is known, and it does not match.</summary>
     private static List<ReadOnlyMemory<byte>> Read(ReadOnlyMemory<byte> record, List<ReadOnlyMemory<byte>> emitted)
@@ -56,7 +56,7 @@ internal static class RecordedEffects
         var from = new CompactReader(record);
         var (count, isWhole) = (from.Number(), from.Flag());
         var recorded = new List<ReadOnlyMemory<byte>>();
-        while (recorded.Count < Math.Min(count, Agenda.MaxEffects))
+        while (recorded.Count < Math.Min(count, PendingWork.MaxEffects))
             recorded.Add(isWhole ? from.Blob() : default);
         var matches = !isWhole && from.Fixed() == ChecksumOf(emitted) && count == emitted.Count;
         return !from.Complete || recorded.Count != count

@@ -159,7 +159,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     {
         _warn = warn;
         _checks.LogTo(warn);
-        foreach (var doubt in _bytes.Format?.DoubtsAbout(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
+        foreach (var doubt in _bytes.Format?.RisksOf(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
             warn(doubt);
     }
 

@@ -94,15 +94,15 @@ internal sealed class MachineClass
     /// <exception cref="InvalidOperationException">Something cannot be converted. The message names it.</exception>
     public MachineStep Convert(MachineStep old)
     {
-        var (state, agenda) = (ConvertState(old.State), old.Agenda);
-        using var scope = new HandlerScope(Core, state, agenda, null);
-        foreach (var timer in old.Agenda.Timers.Concat(old.Agenda.UtcTimers).Where(one => IsOld(one.Command)))
-            agenda = Run($"the timer '{timer.Name}'", () =>
-                agenda.With(timer with { Command = Convert(MessageKind.Command, timer.Command).Bytes }));
-        foreach (var effect in old.Agenda.Effects.Where(one => IsOld(one.Effect, MessageKind.Effect)))
-            agenda = Run($"an effect of entry {effect.Id.Index}", () => agenda.WithoutEffect(effect.Id)
+        var (state, work) = (ConvertState(old.State), old.PendingWork);
+        using var scope = new HandlerScope(Core, state, work, null);
+        foreach (var timer in old.PendingWork.Timers.Concat(old.PendingWork.UtcTimers).Where(one => IsOld(one.Command)))
+            work = Run($"the timer '{timer.Name}'", () =>
+                work.With(timer with { Command = Convert(MessageKind.Command, timer.Command).Bytes }));
+        foreach (var effect in old.PendingWork.Effects.Where(one => IsOld(one.Effect, MessageKind.Effect)))
+            work = Run($"an effect of entry {effect.Id.Index}", () => work.WithoutEffect(effect.Id)
                 .With(effect with { Effect = Convert(MessageKind.Effect, effect.Effect).Bytes }));
-        return new MachineStep(state, agenda);
+        return new MachineStep(state, work);
 
         bool IsOld(ReadOnlyMemory<byte> message, MessageKind kind = MessageKind.Command) =>
             TypedBytes.NameIn(message) is { } name && !Handles(kind, name);
@@ -113,15 +113,15 @@ internal sealed class MachineClass
     /// class cannot read would fail only when it is due, long after the last chance to roll back.
     /// </summary>
     /// <exception cref="InvalidOperationException">One cannot be read. The message names it.</exception>
-    public void CheckPending(Agenda agenda)
+    public void CheckPending(PendingWork work)
     {
-        foreach (var timer in agenda.Timers.Concat(agenda.UtcTimers))
+        foreach (var timer in work.Timers.Concat(work.UtcTimers))
         {
             if (ProblemOf(MessageKind.Command, timer.Command) is { } problem)
                 throw Unreadable($"the timer '{timer.Name}'", problem);
         }
 
-        foreach (var effect in agenda.Effects)
+        foreach (var effect in work.Effects)
         {
             if (ProblemOf(MessageKind.Effect, effect.Effect) is { } problem)
                 throw Unreadable($"an effect of entry {effect.Id.Index}", problem);
@@ -179,7 +179,7 @@ internal sealed class MachineClass
 
     private object RunOnState(object old)
     {
-        using var scope = new HandlerScope(Previous!.Core, old, Agenda.Empty, null);
+        using var scope = new HandlerScope(Previous!.Core, old, PendingWork.Empty, null);
         return Run("the state", () => Machine.Succession!.State(old) ?? throw IsNull());
     }
 

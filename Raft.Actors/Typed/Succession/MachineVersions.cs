@@ -43,7 +43,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     private MachineClass Answering => IsNewGroup && _active.Core.Steps == 0 ? _all[^1] : _active;
 
     /// <summary>The feature level that a command or an entry needs.</summary>
-    public static int LevelIn(ReadOnlyMemory<byte> payload) => ActivationOrder.Read(payload) is { Version: > 1 } order
+    public static int LevelIn(ReadOnlyMemory<byte> payload) => ActivationRequest.Read(payload) is { Version: > 1 } order
         ? TypedBytes.LevelBase + order.Version
         : TypedBytes.LevelIn(MachineEntry.Read(ConvertedEntry.Read(payload).Payload).Command);
 
@@ -86,7 +86,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         {
             var first = DigestOfTrial();
             var step = Convert();
-            to.CheckPending(step.Agenda);
+            to.CheckPending(step.PendingWork);
             to.Core.ImageOf(step).WriteTo(Stream.Null);
             return DigestOf(to.Core, step) == first ? step : throw new InvalidOperationException(
                 "two conversions of the same state give different results, so the nodes would differ. Derive ids and "
@@ -229,7 +229,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
     }
 
     private static ulong DigestOf(MachineCore core, MachineStep step) =>
-        MachineHash.Of(core.Handlers, step.State, step.Agenda, true).Hash;
+        MachineHash.Of(core.Handlers, step.State, step.PendingWork, true).Hash;
 
     private static bool IsInitial(MachineCore core) => DigestOf(core, core.Last) == DigestOf(core, core.Initial);
 
@@ -269,7 +269,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         Converted converted;
         try
         {
-            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.Agenda, null);
+            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.PendingWork, null);
             converted = _active.Convert(MessageKind.Command, entry.Command);
             if (leader?.MayUse(TypedBytes.LevelIn(converted.Bytes)) == false)
                 throw new InvalidOperationException("its new form needs an upgrade of all members");
@@ -288,7 +288,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
             return done;
         try
         {
-            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.Agenda, null);
+            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.PendingWork, null);
             var reply = back(done.Result);
             return With(done, reply.Length <= ConvertedEntry.MaxReplyBytes
                 ? reply
@@ -314,7 +314,7 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
                 $"the query '{name}' belongs to version {owner.Number}, which is not active yet. Send the old query");
         try
         {
-            using var scope = new HandlerScope(core, step.State, step.Agenda, null);
+            using var scope = new HandlerScope(core, step.State, step.PendingWork, null);
             var converted = version.Convert(MessageKind.Query, query);
             var reply = core.Query(step, converted.Bytes);
             return converted.Reply is { } back && !TypedBytes.IsRefusal(reply) ? back(reply) : reply;

@@ -26,15 +26,15 @@ internal sealed class ControllerVerb : Verb
         Add(new ControllerStoreVerb());
         Add(new ControllerRetrieveVerb());
         Add(new ControllerLeaderInfoVerb());
-        Add(new ControllerOrderVerb(
+        Add(new ControllerCommandVerb(
             "shutdown", ControllerRequest.Shutdown,
             "Suspend a node while its process runs. It sends no response.", "will take no part"));
-        Add(new ControllerOrderVerb(
+        Add(new ControllerCommandVerb(
             "restart", ControllerRequest.Restart, "Start a suspended node again from its disk.",
             "will start again"));
-        Add(new ControllerOrderVerb(
+        Add(new ControllerCommandVerb(
             "timeout", ControllerRequest.Timeout, "Make a node start an election now.", "will start an election"));
-        Add(new ControllerOrderVerb(
+        Add(new ControllerCommandVerb(
             "convert-follower", ControllerRequest.ConvertFollower, "Make a node a follower.",
             "will become a follower"));
     }
@@ -141,7 +141,7 @@ internal sealed class ControllerLeaderInfoVerb : ControllerRequestVerb
 }
 
 /// <summary>A request that a node does not answer.</summary>
-internal sealed class ControllerOrderVerb(string name, string request, string description, string effect)
+internal sealed class ControllerCommandVerb(string name, string request, string description, string effect)
     : ControllerRequestVerb(
         name, description, $"raft controller {name} --to Node1", $"raft controller {name} --to 127.0.0.1:5555")
 {

@@ -62,7 +62,7 @@ internal sealed class DemoVerb : Verb
         Add(_portOffset);
         Add(_json);
         Add(_stopWithParent);
-        foreach (var order in DemoOrderVerb.All())
+        foreach (var order in DemoCommandVerb.All())
             Add(order);
         _nodes.Validators.Add(result =>
         {

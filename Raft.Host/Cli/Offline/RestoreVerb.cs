@@ -134,7 +134,7 @@ internal sealed class RestoreVerb : Verb
         WarnOfUsers(line, users?.Count ?? 0);
         WarnOfOtherMembers(line, report, backup.Configuration.Members.Keys);
         if (report.Plan.Shard is var (set, _, count) && node.Raft.Replicas == 0
-            && ShardDoubt.Missing(set, count, node.Raft.Node, node.StoredShards(set))
+            && EmptyShardCheck.Missing(set, count, node.Raft.Node, node.StoredShards(set))
                 .FindAll(group => group != node.Group) is [_, ..] missing)
             WriteError(line, $"{node.Group} is one of {count} shards, and the folder still lacks "
                 + ShardPlace.Names(missing));

@@ -17,7 +17,7 @@ namespace Raft.Host.Etcd;
 /// </summary>
 /// <param name="routes">Gets the paths.</param>
 /// <param name="edge">What each call passes.</param>
-internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallEdge edge) : ServiceBinderBase
+internal sealed class JsonGateway(IEndpointRouteBuilder routes, CallPipeline edge) : ServiceBinderBase
 {
     /// <summary>Where the calls are served.</summary>
     public const string Prefix = "/v3";

@@ -167,7 +167,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     public override async Task<AuthRoleGetResponse> RoleGet(AuthRoleGetRequest request, ServerCallContext context)
     {
         await CatchUp(context);
-        var access = EtcdCalls.CallerOf(context).Check(Demand.Token);
+        var access = EtcdCalls.CallerOf(context).Check(AccessRequest.Token);
         var own = access.IsUser ? users.View.List[access.Who] : null;
         if (own?.Roles?.Contains(request.Role) != true && request.Role != OwnRights + own?.Name)
             calls.Admin(context);

@@ -179,7 +179,7 @@ internal sealed class ClusterCalls(EtcdCalls calls, ClientUrls clients, string p
             ID = EtcdCalls.NumberOf(member.Node.Value),
             IsLearner = !WillVote(now.Configuration, member.Node),
         };
-        if (EtcdCalls.CallerOf(context).Allows(Demand.Token))
+        if (EtcdCalls.CallerOf(context).Allows(AccessRequest.Token))
             one.PeerURLs.Add(UrlOf(member));
         if (!HasStarted(member, now))
             return one;

@@ -120,8 +120,8 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
     {
         var caller = EtcdCalls.CallerOf(context);
         var node = calls.Admin(context);
-        caller.KeepOpen().Hold(Demand.Admin);
-        if ((await calls.Service.Status(caller.Cancel))?.Serving.Has(Hindrances.NotReplayed) != false
+        caller.KeepOpen().Hold(AccessRequest.Admin);
+        if ((await calls.Service.Status(caller.Cancel))?.Serving.Has(Blockers.NotReplayed) != false
             && await calls.Service.CatchUp(calls.Timeout(context), caller.Cancel) is not null)
             throw new RpcException(new(
                 StatusCode.FailedPrecondition,

@@ -169,7 +169,7 @@ internal sealed class WatchStream(
         return true;
     }
 
-    private Task Send(WatchNews news, Range part, bool isFragment)
+    private Task Send(WatchUpdate news, Range part, bool isFragment)
     {
         var (watch, withPrevious) = (news.Watch.Id, news.Watch.Filter.WithPrevious);
         var response = new WatchResponse { Header = calls.Header(news.UpTo), WatchId = watch, Fragment = isFragment };

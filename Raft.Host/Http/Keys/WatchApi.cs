@@ -123,7 +123,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
             await Write(new WatchBody("progress", _after, Leader: status.Leader?.Value), _after);
         }
 
-        private async Task Send(WatchNews news)
+        private async Task Send(WatchUpdate news)
         {
             var texts = news.Changes.Where(change => Utf8.IsValid(change.Either.Key)).ToList();
             for (var i = 0; i < texts.Count; i++)
@@ -137,7 +137,7 @@ internal sealed class WatchApi(string node, StoreService service, RequestReader 
             _after = Math.Max(_after, news.UpTo);
         }
 
-        private async Task PassGap(WatchNews ended)
+        private async Task PassGap(WatchUpdate ended)
         {
             var news = await service.PassGap(session, ended);
             await (news.Compacted > 0 ? SendAll() : Send(news));

@@ -52,12 +52,12 @@ internal sealed class StoreSite(
 
     public override Task<NodeStatus?> Status(CancellationToken cancel) => service.Status(cancel);
 
-    public override bool SeesState(HttpContext context) => Callers.Of(context).Allows(Demand.Admin);
+    public override bool SeesState(HttpContext context) => Callers.Of(context).Allows(AccessRequest.Admin);
 
     public override StatusBody StatusOf(HttpContext context, NodeStatus status) =>
-        WithSpeed(StatusOf(status, Callers.Of(context).Allows(Demand.ReadAll)));
+        WithSpeed(StatusOf(status, Callers.Of(context).Allows(AccessRequest.ReadAll)));
 
-    public override Task<NodePicture?> Picture(CancellationToken cancel) => monitor!.Picture(cancel);
+    public override Task<TurnRecord?> Picture(CancellationToken cancel) => monitor!.Picture(cancel);
 
     public override async Task SendLog(HttpContext context, Func<Task<LogPage>> read, TimeSpan timeout)
     {
@@ -70,15 +70,15 @@ internal sealed class StoreSite(
     public override CancellationToken BeginBackup(HttpContext context)
     {
         var caller = Callers.Of(context);
-        caller.KeepOpen().Hold(Demand.Admin);
+        caller.KeepOpen().Hold(AccessRequest.Admin);
         return caller.Cancel;
     }
 
     public override async Task<EventStream> BeginEvents(HttpContext context)
     {
         var caller = Callers.Of(context);
-        await caller.Open(Demand.ReadAll);
-        return new EventStream(StoreBodies.Summary, () => caller.Check(Demand.ReadAll), caller.Cancel);
+        await caller.Open(AccessRequest.ReadAll);
+        return new EventStream(StoreBodies.Summary, () => caller.Check(AccessRequest.ReadAll), caller.Cancel);
     }
 
     // Without this sentence, a user whose request fails would look for a fault.

@@ -53,28 +53,28 @@ internal sealed class Authorization(StoreService service, BodyReader bodies)
     }
 
     /// <summary>What a request needs at least; null if it needs no token.</summary>
-    private static Demand? DemandOf(HttpContext context)
+    private static AccessRequest? DemandOf(HttpContext context)
     {
         var (path, method) = (context.Request.Path, context.Request.Method);
         var reads = HttpMethods.IsGet(method) || HttpMethods.IsHead(method);
         if (KeyValueApi.KeyOf(context) is { } key)
             return reads
-                ? Demand.Of("read", Right.Read, KeyRange.Of(key))
-                : Demand.Of(HttpMethods.IsDelete(method) ? "delete" : "put", Right.Write, KeyRange.Of(key));
+                ? AccessRequest.Of("read", Right.Read, KeyRange.Of(key))
+                : AccessRequest.Of(HttpMethods.IsDelete(method) ? "delete" : "put", Right.Write, KeyRange.Of(key));
         if (HttpMethods.IsOptions(method) && ProbePaths.Has(path))
             return null;
         if (!reads)
-            return path == "/v1/txn" ? Demand.AnyKeys
-                : path == "/v1/kv" || path == "/v1/sessions" ? Demand.WriteSome
-                : Demand.Admin;
+            return path == "/v1/txn" ? AccessRequest.AnyKeys
+                : path == "/v1/kv" || path == "/v1/sessions" ? AccessRequest.WriteSome
+                : AccessRequest.Admin;
         if (path == "/" || path == "/version" || path.StartsWithSegments("/dashboard") || ProbePaths.Has(path))
             return null;
         if (path.StartsWithSegments("/v1/backup") || path.StartsWithSegments("/v1/users"))
-            return Demand.Admin;
+            return AccessRequest.Admin;
         // Lists and watches show each client only what it may read, and clients need the status to find the leader.
-        return path == "/v1/kv" || path == "/v1/watch" ? Demand.ReadSome
-            : path == "/v1/status" ? Demand.Token
-            : Demand.ReadAll;
+        return path == "/v1/kv" || path == "/v1/watch" ? AccessRequest.ReadSome
+            : path == "/v1/status" ? AccessRequest.Token
+            : AccessRequest.ReadAll;
     }
 
     private static string? TokenOf(HttpRequest request) =>

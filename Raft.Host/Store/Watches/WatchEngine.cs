@@ -170,7 +170,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
     /// </summary>
     /// <param name="group">The stream.</param>
     /// <param name="reserve">Reserves the bytes of a response. If it returns false, nothing has changed.</param>
-    public WatchNews? Next(WatchGroup group, Func<long, bool> reserve)
+    public WatchUpdate? Next(WatchGroup group, Func<long, bool> reserve)
     {
         if (group.Due.First?.Value is not { } watch)
             return null;
@@ -178,7 +178,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         if (page is { Compacted: > 0 })
         {
             Remove(watch);
-            return new WatchNews(watch, [], watch.After, page.Compacted);
+            return new WatchUpdate(watch, [], watch.After, page.Compacted);
         }
 
         var (changes, bytes, upTo) = page is null
@@ -187,7 +187,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
         if (bytes > MaxRevisionBytes)
         {
             Remove(watch);
-            return new WatchNews(watch, [], watch.After, changes[^1].At.Index + 1) { EndedBy = Limit.LargeRevision };
+            return new WatchUpdate(watch, [], watch.After, changes[^1].At.Index + 1) { EndedBy = Limit.LargeRevision };
         }
 
         if (changes.Count > 0 && !reserve(bytes))
@@ -204,7 +204,7 @@ internal sealed class WatchEngine(Func<long, int, ChangePage> history, int maxWa
             _parked.Add(watch);
         else if (!watch.IsCurrent)
             group.Due.AddLast(watch.Turn);
-        return changes.Count == 0 ? null : new WatchNews(watch, changes, upTo) { Bytes = bytes };
+        return changes.Count == 0 ? null : new WatchUpdate(watch, changes, upTo) { Bytes = bytes };
     }
 
     /// <summary>

@@ -108,7 +108,7 @@ internal sealed class HeldRevision(long revision)
 /// <param name="Compacted">
 /// 0; or the first revision that is left, if the store no longer has the next changes. The watch has ended then.
 /// </param>
-internal sealed record WatchNews(Watcher Watch, List<ItemChange> Changes, long UpTo, long Compacted = 0)
+internal sealed record WatchUpdate(Watcher Watch, List<ItemChange> Changes, long UpTo, long Compacted = 0)
 {
     /// <summary>The memory of its events.</summary>
     public long Bytes { get; init; }

@@ -101,7 +101,7 @@ public sealed class OneShardRestoreSpecs
         await using var bank = await new BankHosts(founders: 2).Start(0, 1);
         await bank.Deposit(5);
         var (shard, moved) = (bank.Groups(0)[1], new Member(new NodeId("n1"), bank.AddressOf(2)));
-        var order = new ShardOrder(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Stop, 1)
+        var order = new ReplicaRequest(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Stop, 1)
         {
             Members = ClusterConfiguration.Of(moved),
         };

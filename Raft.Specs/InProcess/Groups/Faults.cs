@@ -13,10 +13,10 @@ using Raft.Testing;
 namespace Raft.Specs.Embedding.Problems;
 
 /// <summary>A problem that has been caused.</summary>
-/// <param name="Witness">A node that will know of it.</param>
+/// <param name="Digest">A node that will know of it.</param>
 /// <param name="Member">The node that has it, or null for the whole group.</param>
 /// <param name="Cure">Does what its remedy says.</param>
-internal sealed record Fault(TestNode Witness, TestNode? Member, Action<GroupProblem> Cure);
+internal sealed record Fault(TestNode Digest, TestNode? Member, Action<GroupProblem> Cure);
 
 /// <summary>Causes each kind of problem.</summary>
 internal static class Faults

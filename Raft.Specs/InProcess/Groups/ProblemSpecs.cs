@@ -42,7 +42,7 @@ public sealed class ProblemSpecs : IDisposable
 
         ward.Cluster.AdvanceUntil(() => Find(fault, code) is not null, what: code);
         var problem = Find(fault, code)!;
-        AssertSeenEverywhere(ward, fault.Witness, problem);
+        AssertSeenEverywhere(ward, fault.Digest, problem);
 
         fault.Cure(problem);
 
@@ -97,9 +97,9 @@ public sealed class ProblemSpecs : IDisposable
     {
         using var ward = new Ward("private");
         var fault = Faults.Cause(ProblemCode.EffectsFailing, ward);
-        ward.Cluster.AdvanceUntil(() => fault.Witness.Group().Problems().Count > 0);
+        ward.Cluster.AdvanceUntil(() => fault.Digest.Group().Problems().Count > 0);
 
-        var problems = fault.Witness.Group().Problems();
+        var problems = fault.Digest.Group().Problems();
 
         Assert.Contains(Faults.Secret, GroupProblemBody.Of(problems, withDetail: true)[0].Message);
         Assert.DoesNotContain(Faults.Secret, $"{GroupProblemBody.Of(problems, withDetail: false)[0]}");
@@ -117,7 +117,7 @@ public sealed class ProblemSpecs : IDisposable
         Assert.Equal(
             [
                 ("no-leader", null),
-                .. ward.Cluster.Nodes.Except([fault.Witness]).Select(node => ("member-silent", (string?)node.Name)),
+                .. ward.Cluster.Nodes.Except([fault.Digest]).Select(node => ("member-silent", (string?)node.Name)),
             ],
             problems.Select(problem => (problem.Code, problem.Member)));
     }
@@ -170,14 +170,14 @@ public sealed class ProblemSpecs : IDisposable
             ProblemCode.MemberSilent, Assert.Single(health.Known(group.Settings, cannotServe: false).Symptoms).Code);
     }
 
-    private static GroupProblem? Find(Fault fault, string code) => fault.Witness.Group().Problems()
+    private static GroupProblem? Find(Fault fault, string code) => fault.Digest.Group().Problems()
         .FirstOrDefault(problem => problem.Code.Name() == code && problem.Member?.Value == fault.Member?.Name);
 
-    private void AssertSeenEverywhere(Ward ward, TestNode witness, GroupProblem problem)
+    private void AssertSeenEverywhere(Ward ward, TestNode digest, GroupProblem problem)
     {
-        var (group, code) = (witness.Group(), problem.Code.Name());
+        var (group, code) = (digest.Group(), problem.Code.Name());
         var status = OverTheWire(group.KnownStatus());
-        var isUnready = GroupProblems.Hindering(status.Node, group.Problems()).Any();
+        var isUnready = GroupProblems.Blocking(status.Node, group.Problems()).Any();
         Assert.True(isUnready || problem.Member != status.Node || !problem.Code.StopsServing());
         Assert.Contains(problem, group.Judge.Of(status));
 
@@ -193,7 +193,7 @@ public sealed class ProblemSpecs : IDisposable
             ProbesApi.ReasonOf(status, QueryCollection.Empty) is not null);
 
         Assert.Contains(
-            $"raft_problems{{group=\"{ward.Group}\",node=\"{witness.Name}\",code=\"{code}\","
+            $"raft_problems{{group=\"{ward.Group}\",node=\"{digest.Name}\",code=\"{code}\","
             + $"severity=\"{problem.Severity}\",member=\"{problem.Member}\"}} 1\n",
             _metrics.Render(), StringComparison.Ordinal);
 

@@ -59,7 +59,7 @@ public sealed class StopSpecs : IAsyncLifetime
     {
         _node.Start("snapshots.connection-string = \"\"");
         var reason = $"this node has stopped: {await _node.ReasonOfEnd()}";
-        var detour = new Actors.Client.Detour(
+        var detour = new Actors.Client.FailoverRoute(
             () => _node.Group.Own, _node.System.DeadLetters, Actors.Node.Transport.Of(_node.System));
         detour.FollowRestart();
 

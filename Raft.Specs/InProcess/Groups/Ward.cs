@@ -96,8 +96,8 @@ internal sealed class Ward(string group) : IDisposable
             "reset" => Cluster.Nodes.Single(node => node.Name == Named(line).Value).Group().Client
                 .Order(new ResetState(Named(line)), Limit),
             "snapshot" => Leader.Group().Client.TakeSnapshot(Limit),
-            "failures" => Leader.Group().Client.Execute(MachineOrders.Dismiss("ana", long.MaxValue), Limit),
-            "clock" => Leader.Group().Client.Execute(MachineOrders.ResetTime("ana"), Limit),
+            "failures" => Leader.Group().Client.Execute(AdminRequests.Dismiss("ana", long.MaxValue), Limit),
+            "clock" => Leader.Group().Client.Execute(AdminRequests.ResetTime("ana"), Limit),
             var other => throw new NotSupportedException($"this spec cannot run raft {other} yet"),
         })));
     }

@@ -122,7 +122,8 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     [Fact]
     public async Task Writes_are_serialized_only_while_there_is_room_for_them()
     {
-        var (pending, prepared, stored) = (new Allowance(100, TimeProvider.System), 0, new TaskCompletionSource<int>());
+        var (pending, prepared, stored) =
+            (new WriteThrottle(100, TimeProvider.System), 0, new TaskCompletionSource<int>());
 
         var writes = Enumerable.Range(0, 9).Select(_ => pending.Use(() => (++prepared, 40), _ => stored.Task)).ToList();
 

@@ -8,7 +8,7 @@ namespace Raft.Specs.Pure.Operations;
 /// <summary>A node that finds nothing under its name, in a folder that is not empty.</summary>
 public sealed class DoubtSpecs
 {
-    private const string Doubt = "its data folder has other data";
+    private const string Veto = "its data folder has other data";
 
     private static readonly NodeId Blue = new("blue-1");
 
@@ -18,19 +18,19 @@ public sealed class DoubtSpecs
     [InlineData("raft-Desk-blue-1", "blue-1", "only in case. Call the group Desk again")]
     [InlineData("raft-desk-x", null, "has the data of raft-desk-x")]
     public void The_groups_data_under_another_name_is_a_doubt(string id, string? node, string text) =>
-        Assert.Contains(text, FolderDoubt.Of("desk", Blue, [new(id, node)]));
+        Assert.Contains(text, EmptyNodeCheck.Of("desk", Blue, [new(id, node)]));
 
     [Fact]
     public void Another_group_whose_name_begins_alike_is_no_doubt() =>
-        Assert.Null(FolderDoubt.Of("desk", Blue, [new("raft-desk-2-blue-1", "blue-1"), new("raft-desks-a", "a")]));
+        Assert.Null(EmptyNodeCheck.Of("desk", Blue, [new("raft-desk-2-blue-1", "blue-1"), new("raft-desks-a", "a")]));
 
     [Fact]
     public void An_unfinished_restore_is_a_doubt_unless_its_folder_was_moved_aside()
     {
         var unfinished = new StoredNode("raft-desk-blue-1", "blue-1", StoredKind.UnfinishedRestore);
 
-        Assert.Contains("repeat the restore", FolderDoubt.Of("desk", Blue, [unfinished]));
-        Assert.Null(FolderDoubt.Of("desk", Blue, [unfinished with { Sibling = "blue-1.old" }]));
+        Assert.Contains("repeat the restore", EmptyNodeCheck.Of("desk", Blue, [unfinished]));
+        Assert.Null(EmptyNodeCheck.Of("desk", Blue, [unfinished with { Sibling = "blue-1.old" }]));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class DoubtSpecs
         site.Cluster.Run(Site.Ms(20_000));
 
         Assert.All(three, server => Assert.Equal(0, server.Ledger.Log.LastIndex));
-        Assert.Contains(Doubt, three[2].Status.Problem());
+        Assert.Contains(Veto, three[2].Status.Problem());
         if (!hasAutopilot)
             Assert.Contains("n3 objects", three[0].Status.Problem());
     }
@@ -86,7 +86,7 @@ public sealed class DoubtSpecs
         three[2].Start();
 
         Assert.True(site.Reaches(() => three[2].Status.Problem() is null, Site.Ms(5000)));
-        Assert.Null(three[2].Status.Doubt);
+        Assert.Null(three[2].Status.Veto);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class DoubtSpecs
         var ledger = new Ledger();
         ledger.Apply(new NodeBootstrapped("c", Me, 5, Voters(3)) { StartIndex = 0 });
         var replica = new Replica(Me, new ConsensusSettings(), ledger, new Random(1), TimeSpan.Zero);
-        replica.Founding.Doubt = Doubt;
+        replica.Founding.Veto = Veto;
         var first = new AppendEntries(1, 0, 0, [Entry(1, 1)], 0, 1, 1);
 
         var turn = new Follower(replica, TimeSpan.Zero)
@@ -109,7 +109,7 @@ public sealed class DoubtSpecs
     {
         var site = new Site(1, features);
         var three = site.Servers.Take(3).ToList();
-        three[doubter].Node.FindDoubt = () => Doubt;
+        three[doubter].Node.FindVeto = () => Veto;
         foreach (var server in three)
         {
             server.File = site.Has(Subject.Autopilot) ? ClusterConfiguration.Empty : Site.FileOf(three);

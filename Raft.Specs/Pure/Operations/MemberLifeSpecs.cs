@@ -175,7 +175,7 @@ public sealed class MemberLifeSpecs : ThreeMembers
         fourth.File = ClusterConfiguration.Empty;
         fourth.Start();
         Pass();
-        Assert.False(fourth.Status.Serving.Has(Hindrances.Removed));
+        Assert.False(fourth.Status.Serving.Has(Blockers.Removed));
 
         Add(fourth, votes: true);
         Pass();
@@ -183,7 +183,7 @@ public sealed class MemberLifeSpecs : ThreeMembers
 
         Remove(fourth);
         Pass();
-        Assert.True(fourth.Status.Serving.Has(Hindrances.Removed));
+        Assert.True(fourth.Status.Serving.Has(Blockers.Removed));
     }
 
     [Fact]

@@ -139,7 +139,7 @@ public sealed class MemberServingSpecs : ThreeMembers
         members.ForEach(server => server.Start());
         Pass();
 
-        Three[0].Node.Tell(new StrangersSeen([.. others.Split(' ').Select(name => new NodeId(name))]));
+        Three[0].Node.Tell(new ForeignNodesSeen([.. others.Split(' ').Select(name => new NodeId(name))]));
         Pass();
 
         Assert.Equal(isReady, Three[0].Status.Serving.IsReady);

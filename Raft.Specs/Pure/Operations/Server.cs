@@ -62,7 +62,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
 
     public NodeStatus Status => NodeReport.Status(_driver);
 
-    public NodePicture Picture => NodePicture.Of(_driver, new Turn(_driver.Role, node.Now));
+    public TurnRecord Picture => TurnRecord.Of(_driver, new Turn(_driver.Role, node.Now));
 
     public static bool HasWrongValue(RegisterMachine machine) => machine[WrongKey] != default;
 

@@ -13,10 +13,10 @@ internal sealed class Site
 
     public Site(
         int seed, IReadOnlySet<Subject> features, Action<string>? trace = null, IUserMachine? user = null,
-        bool asksFounders = true, bool needsOrder = false, int machines = 7)
+        bool asksFounders = true, bool needsBootstrap = false, int machines = 7)
     {
         (Features, Random) = (features, new Random(seed));
-        NeedsOrder = needsOrder;
+        NeedsBootstrap = needsBootstrap;
         var settings = new ConsensusSettings
         {
             HeartbeatInterval = Ms(60),
@@ -44,7 +44,7 @@ internal sealed class Site
     public IReadOnlySet<Subject> Features { get; }
 
     /// <summary>Whether all nodes have <c>raft.founders = none</c>.</summary>
-    public bool NeedsOrder { get; }
+    public bool NeedsBootstrap { get; }
 
     public Random Random { get; }
 
@@ -114,7 +114,7 @@ internal sealed class Site
 
     private Founders FoundersSetting()
     {
-        if (NeedsOrder)
+        if (NeedsBootstrap)
             return Founders.None;
         return Has(Subject.AllFounders) ? Founders.All : Founders.Majority;
     }
@@ -131,7 +131,7 @@ internal sealed class Site
     private NodeSettings Adjust(NodeSettings settings) => settings with
     {
         CompareInterval = Has(Subject.Comparison) ? settings.CompareInterval : TimeSpan.Zero,
-        HasAutopilot = NeedsOrder && Has(Subject.Autopilot),
+        HasAutopilot = NeedsBootstrap && Has(Subject.Autopilot),
         OnDivergence = DivergenceAction.Stop,
         ArchiveShare = Has(Subject.Archive) ? 2 : 0,
         ArchivePartBytes = 600,

@@ -28,8 +28,8 @@ internal sealed class SiteAutopilot(Site site)
             }
 
             if (driver.Strangers(own) is [_, ..] strangers)
-                server.Node.Tell(new StrangersSeen(strangers));
-            if (own.Serving.Has(Hindrances.AwaitsOrder))
+                server.Node.Tell(new ForeignNodesSeen(strangers));
+            if (own.Serving.Has(Blockers.AwaitsBootstrap))
                 server.Node.Tell(new GroupSeen(driver.SeesGroup));
             CarryOut(server, driver.Decide(own, site.Cluster.Now));
         }

@@ -19,7 +19,7 @@ public sealed class CrowdedHostSpecs
                 Faults = new FaultMix { DelayMin = Second / 2, DelayMax = Second, Reorders = false },
             };
             foreach (var node in cluster.All)
-                node.Crowd = new Crowd(1000, 1.5 * Second);
+                node.LoadScaling = new LoadScaling(1000, 1.5 * Second);
 
             var leader = cluster.Elect(120 * Second);
             var (term, write) = (leader.Replica.Ledger.Term, cluster.Propose(leader, "a"));

@@ -24,7 +24,7 @@ public sealed class CultureSpecs
 
         Assert.Equal(Price, machine.Last.State);
         Assert.Equal(Price, bytes.ReadAnswer(reply, typeof(Money)).Value);
-        Assert.Equal(new Bill(Price), bytes.ReadStored(machine.Last.Agenda.Effects[0].Effect, typeof(Bill)).Value);
+        Assert.Equal(new Bill(Price), bytes.ReadStored(machine.Last.PendingWork.Effects[0].Effect, typeof(Bill)).Value);
         Assert.Same(Comma, CultureInfo.CurrentCulture);
     }
 

@@ -18,7 +18,7 @@ public sealed class FailureHandlerSpecs
         var leader = Fail(kind, failure => new Mark($"{failure.Name}: {failure.Reason}"));
 
         Assert.All([leader.Core, leader.Replay(new Parcels())], machine =>
-            Assert.Equal((mark, true), ((string)machine.Last.State, machine.Last.Agenda.IsEmpty)));
+            Assert.Equal((mark, true), ((string)machine.Last.State, machine.Last.PendingWork.IsEmpty)));
     }
 
     [Theory]
@@ -31,13 +31,13 @@ public sealed class FailureHandlerSpecs
 
         var restored = LeadingMachine.Copy(later, new Parcels()).Last;
 
-        Assert.Equal((text, ""), ($"{Assert.Single(restored.Agenda.Failures.Latest)}", (string)restored.State));
+        Assert.Equal((text, ""), ($"{Assert.Single(restored.PendingWork.Failures.Latest)}", (string)restored.State));
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
     public void A_handler_that_returns_nothing_has_handled_the_failure(string kind) =>
-        Assert.True(Fail(kind, _ => null).Core.Last.Agenda.IsEmpty);
+        Assert.True(Fail(kind, _ => null).Core.Last.PendingWork.IsEmpty);
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -49,9 +49,9 @@ public sealed class FailureHandlerSpecs
 
         string ReasonOf(Func<RaftFailure, IAnyRaftCommand?> handler)
         {
-            var agenda = Fail(kind, handler).Replay(new Parcels()).Last.Agenda;
-            Assert.Equal((0, 0), (agenda.TimerCount, agenda.Effects.Count));
-            return Assert.Single(agenda.Failures.Latest).Reason;
+            var work = Fail(kind, handler).Replay(new Parcels()).Last.PendingWork;
+            Assert.Equal((0, 0), (work.TimerCount, work.Effects.Count));
+            return Assert.Single(work.Failures.Latest).Reason;
         }
     }
 
@@ -61,14 +61,15 @@ public sealed class FailureHandlerSpecs
     {
         var last = Fail(kind, _ => new Lost(), knownLevel: 1001).Replay(new Parcels()).Last;
 
-        Assert.Equal((1, 0), (last.Agenda.TimerCount + last.Agenda.Effects.Count, last.Agenda.Failures.Count));
+        Assert.Equal(
+            (1, 0), (last.PendingWork.TimerCount + last.PendingWork.Effects.Count, last.PendingWork.Failures.Count));
         Assert.EndsWith("needs an upgrade of all members", last.Failure, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_command_of_a_handler_can_emit_the_effect_again() => Assert.Equal(
         new EffectId(2, 1),
-        Assert.Single(Fail("GivenUp", _ => new Ship("box")).Replay(new Parcels()).Last.Agenda.Effects).Id);
+        Assert.Single(Fail("GivenUp", _ => new Ship("box")).Replay(new Parcels()).Last.PendingWork.Effects).Id);
 
     [Fact]
     public void The_failed_command_of_a_client_reaches_no_handler_and_no_list()
@@ -76,7 +77,7 @@ public sealed class FailureHandlerSpecs
         var leader = new LeadingMachine(new Parcels(_ => new Mark("handled")));
 
         Assert.Equal("it is bad", leader.Commit(new Mark("bad")).Failure);
-        Assert.True(leader.Core.Last.Agenda.IsEmpty);
+        Assert.True(leader.Core.Last.PendingWork.IsEmpty);
     }
 
     [Fact]
@@ -101,12 +102,12 @@ public sealed class FailureHandlerSpecs
             leader.Commit(LeadingMachine.Tick);
         }
 
-        var all = leader.Core.Last.Agenda.Failures;
-        var answer = leader.Commit(MachineOrders.Dismiss("ana", all.Latest[^2].Index));
+        var all = leader.Core.Last.PendingWork.Failures;
+        var answer = leader.Commit(AdminRequests.Dismiss("ana", all.Latest[^2].Index));
 
         Assert.Equal((150, 100, "50"), (all.Count, all.Latest.Count, all.Latest[0].Name));
-        Assert.Equal(149, MachineOrders.AmountIn(new(1, 1, answer.Result)));
-        Assert.Equal("149", Assert.Single(leader.Replay(new Parcels()).Last.Agenda.Failures.Latest).Name);
+        Assert.Equal(149, AdminRequests.AmountIn(new(1, 1, answer.Result)));
+        Assert.Equal("149", Assert.Single(leader.Replay(new Parcels()).Last.PendingWork.Failures.Latest).Name);
     }
 
     private static LeadingMachine Fail(

@@ -27,7 +27,7 @@ public sealed class MachineCoreSpecs
         var failures = _log.Count(entry => Record.Exception(() => corrected.Apply(entry.Context, entry.Payload))
             is CommandFailedException);
 
-        Assert.Equal((3, "good", true), (failures, TextOf(corrected), corrected.Last.Agenda.IsEmpty));
+        Assert.Equal((3, "good", true), (failures, TextOf(corrected), corrected.Last.PendingWork.IsEmpty));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class MachineCoreSpecs
         Commit(new Post("letter"));
         Commit(Result(1, "sent"));
 
-        Assert.Equal(OrderOutcome.NoEffect, Order(isRetry));
+        Assert.Equal(EffectRequestOutcome.NoEffect, Order(isRetry));
     }
 
     [Fact]
@@ -100,8 +100,9 @@ public sealed class MachineCoreSpecs
         Commit(new Post("letter"));
         (_leader.Attempts = new()).Set(new(1, 1), new(1, IsRunning: true, null));
 
-        Assert.Equal((OrderOutcome.Running, OrderOutcome.Done), (Order(isRetry: true), Order(isRetry: false)));
-        Assert.Empty(_leader.Last.Agenda.Effects);
+        Assert.Equal(
+            (EffectRequestOutcome.Running, EffectRequestOutcome.Done), (Order(isRetry: true), Order(isRetry: false)));
+        Assert.Empty(_leader.Last.PendingWork.Effects);
     }
 
     [Fact]
@@ -135,13 +136,13 @@ public sealed class MachineCoreSpecs
     [Fact]
     public void Timers_and_effects_have_a_limit_that_frees_up_again()
     {
-        var (agenda, large) = (Agenda.Empty, new byte[Agenda.MaxBytes / 256]);
+        var (work, large) = (PendingWork.Empty, new byte[PendingWork.MaxBytes / 256]);
         for (var i = 1; i <= 256; i++)
-            agenda = agenda.With(new PendingEffect(new(i, 1), large));
+            work = work.With(new PendingEffect(new(i, 1), large));
 
-        var full = Assert.Throws<CommandFailedException>(() => agenda.With(new PendingTimer("a", 0, default)));
+        var full = Assert.Throws<CommandFailedException>(() => work.With(new PendingTimer("a", 0, default)));
         Assert.True(full.IsTemporary);
-        Assert.Single(agenda.WithoutEffect(new(1, 1)).With(new PendingTimer("a", 0, default)).Timers);
+        Assert.Single(work.WithoutEffect(new(1, 1)).With(new PendingTimer("a", 0, default)).Timers);
     }
 
     [Fact]
@@ -161,11 +162,11 @@ public sealed class MachineCoreSpecs
     private ReadOnlyMemory<byte> Result(long index, string text) =>
         new MachineEntry(EntryCause.Effect, Bytes(new Write(text)), Effect: new(index, 1)).Write();
 
-    private OrderOutcome Order(bool isRetry)
+    private EffectRequestOutcome Order(bool isRetry)
     {
         var cause = isRetry ? EntryCause.Tick : EntryCause.Effect;
         Commit(new MachineEntry(cause, Timer: "ana", Effect: new(1, 1)).Write());
-        return EffectOrder.OutcomeOf(_leader.Last.Failure is { } reason
+        return EffectRequest.OutcomeOf(_leader.Last.Failure is { } reason
             ? new CommandAnswer.Failed(_log.Count, 1, reason)
             : new CommandAnswer.Committed(_log.Count, 1, default));
     }

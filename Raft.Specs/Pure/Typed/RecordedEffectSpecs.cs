@@ -19,7 +19,7 @@ public sealed class RecordedEffectSpecs
         var (same, other) = (leader.Replay(new Till(first)), leader.Replay(new Till(second)));
 
         Assert.Equal(EffectsOf(leader.Core), EffectsOf(other));
-        Assert.Equal(leader.Core.Last.Agenda.Outline, other.Last.Agenda.Outline);
+        Assert.Equal(leader.Core.Last.PendingWork.Outline, other.Last.PendingWork.Outline);
         Assert.Null(same.Last.Disagreement);
         Assert.Contains("Only the leader's effects run", other.Last.Disagreement, StringComparison.Ordinal);
     }
@@ -73,13 +73,13 @@ public sealed class RecordedEffectSpecs
         leader.Commit(new Buy("ana"));
 
         var replayed = leader.Replay(new Till(emits));
-        var pending = replayed.Last.Agenda;
+        var pending = replayed.Last.PendingWork;
         Assert.Throws<UnrestorableStateException>(() => replayed.Capture().WriteTo(Stream.Null));
         foreach (var effect in pending.Effects)
             leader.Commit(new MachineEntry(EntryCause.Effect, Effect: effect.Id).Write());
 
         Assert.Equal((2, 2), (pending.Unknown, pending.Effects.Count));
-        Assert.Equal((0, 0), (leader.Replay(new Till(emits)).Last.Agenda.Unknown, EffectsOf(leader.Core).Count));
+        Assert.Equal((0, 0), (leader.Replay(new Till(emits)).Last.PendingWork.Unknown, EffectsOf(leader.Core).Count));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class RecordedEffectSpecs
 
         leader.Commit((forged with { Unhandled = new(1, FailureKind.Timer, "a", "b", "c") }).Write());
 
-        Assert.True(leader.Replay(new Till("")).Last.Agenda.IsEmpty);
+        Assert.True(leader.Replay(new Till("")).Last.PendingWork.IsEmpty);
     }
 
     [Theory]
@@ -135,5 +135,5 @@ public sealed class RecordedEffectSpecs
     }
 
     private static List<string> EffectsOf(MachineCore machine) =>
-        [.. machine.Last.Agenda.Effects.Select(one => $"{one.Id} {Convert.ToHexString(one.Effect.Span)}")];
+        [.. machine.Last.PendingWork.Effects.Select(one => $"{one.Id} {Convert.ToHexString(one.Effect.Span)}")];
 }

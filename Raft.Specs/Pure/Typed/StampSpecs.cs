@@ -99,15 +99,15 @@ public sealed class StampSpecs : ILeaderInputs
         Commit(new Dated("ahead"));
 
         _utcMs = null;
-        Assert.True(Commit(MachineOrders.ResetTime("ana")).IsDeferred);
+        Assert.True(Commit(AdminRequests.ResetTime("ana")).IsDeferred);
         _log.RemoveAt(1);
         _utcMs = 1000;
-        var reset = Commit(MachineOrders.ResetTime("ana"));
+        var reset = Commit(AdminRequests.ResetTime("ana"));
         Commit(new Dated("after"));
         _log.ForEach(entry => follower.Apply(entry.Context, entry.Payload));
 
-        Assert.Equal(89_000, MachineOrders.AmountIn(new(2, 1, reset.Result)));
-        Assert.Equal((At(1000), 1000), (Written[1].At, follower.Last.Agenda.UtcMs));
+        Assert.Equal(89_000, AdminRequests.AmountIn(new(2, 1, reset.Result)));
+        Assert.Equal((At(1000), 1000), (Written[1].At, follower.Last.PendingWork.UtcMs));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class StampSpecs : ILeaderInputs
     {
         Records = false;
 
-        Assert.Contains("on all members", Commit(MachineOrders.ResetTime("ana")).Failure, StringComparison.Ordinal);
+        Assert.Contains("on all members", Commit(AdminRequests.ResetTime("ana")).Failure, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class StepBudgetSpecs
 
         var follower = _leader.Replay(new Diary()).Last;
         Assert.Equal(follower.State, _leader.Core.Last.State);
-        Assert.Equal(follower.Agenda.Outline, _leader.Core.Last.Agenda.Outline);
+        Assert.Equal(follower.PendingWork.Outline, _leader.Core.Last.PendingWork.Outline);
     }
 
     private void Rehearse(IAnyRaftCommand command)

@@ -92,7 +92,7 @@ public sealed class SuccessorSpecs
     public void A_state_that_a_snapshot_cannot_store_fails_the_rehearsal()
     {
         var versions = new Next<Pay, int>(state: _ => new Lossy(1)).Versions;
-        versions.Current.Core.Adopt(new MachineStep(new Ledger(5), Agenda.Empty));
+        versions.Current.Core.Adopt(new MachineStep(new Ledger(5), PendingWork.Empty));
 
         versions.Prepare(2, isRehearsal: false)();
         Assert.Throws<UnrestorableStateException>(() => versions.Prepare(2, isRehearsal: true)());
@@ -112,7 +112,7 @@ public sealed class SuccessorSpecs
         Assert.Contains("version 2 cannot read the timer 'rent'", refused.Message, StringComparison.Ordinal);
 
         void Start(ReadOnlyMemory<byte> command) => versions.Current.Core.Adopt(
-            new MachineStep(new Ledger(5), Agenda.Empty.With(new PendingTimer("rent", 1000, command))));
+            new MachineStep(new Ledger(5), PendingWork.Empty.With(new PendingTimer("rent", 1000, command))));
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class SuccessorSpecs
         var versions = new Next<Pay, int>(state: old => new Ledger(old.Sum + 1)).Versions;
         versions.Prepare(2, isRehearsal: true)();
 
-        versions.Current.Core.Adopt(new MachineStep(new Ledger(0), Agenda.Empty));
+        versions.Current.Core.Adopt(new MachineStep(new Ledger(0), PendingWork.Empty));
 
         var refused = Assert.Throws<InvalidOperationException>(() => versions.Prepare(2, isRehearsal: true)());
         Assert.Contains("the conversion gives another", refused.Message, StringComparison.Ordinal);
@@ -166,7 +166,7 @@ public sealed class SuccessorSpecs
         {
             var (writer, reader) = (new Next<Pay, int>(), new Next<Pay, int>().Versions);
             writer.Versions.Reach(1002);
-            writer.Versions.Current.Core.Adopt(new(new Ledger(sum), Agenda.Empty));
+            writer.Versions.Current.Core.Adopt(new(new Ledger(sum), PendingWork.Empty));
             reader.Restore(new MemoryStream(ImageOf(writer)));
             reader.Configure(ClusterConfiguration.Empty);
             return reader.Active;
@@ -179,16 +179,16 @@ public sealed class SuccessorSpecs
         var random = new Random(79);
         for (var i = 0; i < 2000; i++)
         {
-            var order = new ActivationOrder(random.Next(1, ActivationOrder.MaxVersion + 1), random.Next(2) == 0);
+            var order = new ActivationRequest(random.Next(1, ActivationRequest.MaxVersion + 1), random.Next(2) == 0);
             var versions = new RaftVersions(order.Version, 9, 1, [new NodeId($"n{i}"), new NodeId("b")], []);
             var entry = new ConvertedEntry(Bytes(), (ReadOnlyMemory<byte>)Bytes());
-            Assert.Equal(order, ActivationOrder.Read(order.Write()));
+            Assert.Equal(order, ActivationRequest.Read(order.Write()));
             Assert.Equal(versions.Write().ToArray(), RaftVersions.Read(versions.Write())!.Write().ToArray());
             Assert.Equal(entry.Reply!.Value.ToArray(), ConvertedEntry.Read(entry.Write()).Reply!.Value.ToArray());
 
             byte[] noise = [(byte)(0xE1 + (i % 3)), .. Bytes()];
-            Assert.InRange(ActivationOrder.Read(noise)?.Version ?? 1, 1, ActivationOrder.MaxVersion);
-            Assert.InRange(RaftVersions.Read(noise)?.Active ?? 1, 0, ActivationOrder.MaxVersion);
+            Assert.InRange(ActivationRequest.Read(noise)?.Version ?? 1, 1, ActivationRequest.MaxVersion);
+            Assert.InRange(RaftVersions.Read(noise)?.Active ?? 1, 0, ActivationRequest.MaxVersion);
             Assert.InRange(ConvertedEntry.Read(noise).Payload.Length, 0, noise.Length);
         }
 

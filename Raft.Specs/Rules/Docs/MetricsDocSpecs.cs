@@ -18,7 +18,7 @@ public sealed partial class MetricsDocSpecs
     {
         using var text = new MetricsText(NodeMetrics.MeterName, ControllerService.MeterName);
         _ = new NodeMetrics("docs", new NodeId("n1"));
-        RuntimeHelpers.RunClassConstructor(typeof(AgendaMetrics).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(PendingWorkMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(Actors.GroupHealth).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(AutopilotMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(ControllerService).TypeHandle);

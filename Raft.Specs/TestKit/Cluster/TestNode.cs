@@ -110,7 +110,7 @@ public sealed class TestNode
     {
         (_start, _lives) = (start ?? _start, _lives + 1);
         _groups.Clear();
-        _system = _cluster.World.StartSystem(Name, _config, new NodeSurroundings(Surround));
+        _system = _cluster.World.StartSystem(Name, _config, new NodeEnvironment(Surround));
         ClockOffset = _clockOffset;
         _cluster.World.Network.Register(Name, _system, null);
         if (_config.HasPath("akka.persistence.query"))

@@ -11,10 +11,10 @@ internal sealed partial class SimulatedCluster
     public const int MaxNodes = 16;
 
     private const int MaxSteps = 2_000_000;
-    private const int MaxAgenda = 500_000;
+    private const int MaxPendingWork = 500_000;
     private const int MaxAtOnce = 100_000;
 
-    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _agenda = new();
+    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _pendingWork = new();
     private readonly SortedDictionary<NodeId, SimulatedNode> _nodes = [];
     private readonly List<SimulatedNode> _all = [];
     private readonly ClusterConfiguration _first;
@@ -178,13 +178,13 @@ internal sealed partial class SimulatedCluster
         var end = Now + limit;
         while (!holds())
         {
-            if (!_agenda.TryPeek(out _, out var due) || due.At > end)
+            if (!_pendingWork.TryPeek(out _, out var due) || due.At > end)
             {
                 Now = end;
                 return holds();
             }
 
-            var action = _agenda.Dequeue();
+            var action = _pendingWork.Dequeue();
             _atOnce = due.At > Now ? 0 : _atOnce + 1;
             if (_atOnce > MaxAtOnce)
                 throw new CheckFailed($"the cluster handled {MaxAtOnce} events at one virtual time");
@@ -241,13 +241,13 @@ internal sealed partial class SimulatedCluster
     /// <summary>Writes an event of the simulation into the trace.</summary>
     public void Say(string what) => OnLine?.Invoke(Trace.World(Now, what));
 
-    internal void After(TimeSpan delay, Action action) => _agenda.Enqueue(action, (Now + delay, _order++));
+    internal void After(TimeSpan delay, Action action) => _pendingWork.Enqueue(action, (Now + delay, _order++));
 
     internal void Begin(Step step) => Current = step;
 
     internal void Finish(Step step)
     {
-        if (++Steps > MaxSteps || _agenda.Count > MaxAgenda)
+        if (++Steps > MaxSteps || _pendingWork.Count > MaxPendingWork)
             throw new CheckFailed(
                 $"the cluster needed {Steps} steps for only {Now.TotalSeconds:0} s");
         OnLine?.Invoke(Trace.Line(Now, step));

@@ -25,7 +25,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public int Ordinal => ordinal;
 
     /// <summary>The groups and the load of the node's process.</summary>
-    public Crowd Crowd { get; set; }
+    public LoadScaling LoadScaling { get; set; }
 
     public SimulatedDisk Disk { get; private set; } = new();
 
@@ -67,7 +67,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public TurnObserver? Observer { get; set; }
 
     /// <summary>Looks at the other data in the node's folder, or null if the disk is the node's alone.</summary>
-    public Func<string?>? FindDoubt { get; set; }
+    public Func<string?>? FindVeto { get; set; }
 
     /// <summary>The number of crashes.</summary>
     public long Crashes { get; private set; }
@@ -84,7 +84,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public DateTimeOffset UtcNow => cluster.UtcNow.AddYears(ordinal == 0 && Crashes % 2 == 1 ? 1 : 0);
 
     /// <summary>The picture of the node after a turn, for observers.</summary>
-    internal NodePicture Picture(Turn turn) => NodePicture.Of(_driver!, turn);
+    internal TurnRecord Picture(Turn turn) => TurnRecord.Of(_driver!, turn);
 
     internal PeerEnvelope Envelope(NodeId to, PeerMessage message) => _driver!.Gate.Envelope(to, message);
 
@@ -104,7 +104,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
-        driver.Start(incarnation, _repairs, FindDoubt);
+        driver.Start(incarnation, _repairs, FindVeto);
         while (_whilePaused.TryDequeue(out var next))
             next();
         _isStarting = false;

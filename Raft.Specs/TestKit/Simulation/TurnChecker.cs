@@ -89,7 +89,7 @@ internal sealed class TurnChecker
         // A majority of the earlier members may have answered until the membership changed.
         var silence = step.Turn.Now - Later(LastMajorityAt(step, leader), _changedAt.GetValueOrDefault(step.Node.Id));
         // The first heartbeat without an answer can still announce a pause.
-        if (silence > ((settings.ElectionTimeoutMax + settings.IdlePause) * 2) + step.Node.Crowd.Spread)
+        if (silence > ((settings.ElectionTimeoutMax + settings.IdlePause) * 2) + step.Node.LoadScaling.Spread)
             throw new CheckFailed(
                 $"{step.Node.Id} is still the leader, but no majority answered for {silence.TotalSeconds:0.0} s");
     }

@@ -62,7 +62,7 @@ internal sealed class Recording
             + $"{JsonSerializer.Serialize(frame, FeedJson.Bodies.FeedFrame)}}}");
     }
 
-    private FeedFrame Frame(NodePicture picture)
+    private FeedFrame Frame(TurnRecord picture)
     {
         using var feed = new NodeFeed(picture.Node.Value, _cluster.Settings);
         var news = picture.Sent.Select(sent => feed.MessageNews(sent.To, sent.Message, NowMs)).ToList();

@@ -60,7 +60,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
         if (IsInProgress
             || !replica.Offers.MayOffer(turn.Now) || !Configuration.Members.TryGetValue(replica.Self, out var me))
             return;
-        if (turn.Now < _offersFrom + replica.Crowd.Patience)
+        if (turn.Now < _offersFrom + replica.LoadScaling.Patience)
             return;
         var differs = replica.Diverged.Contains(replica.Self);      // it leads only to pass on its last entries
         foreach (var (peer, progress) in peers)
@@ -130,7 +130,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
     {
         turn.Note(new Decision.TransferStarted(transferee, replica.Ledger.Term, reason));
         (_transferee, _ticket, _term) = (transferee, ticket, replica.Ledger.Term);
-        _until = turn.Now + Settings.ElectionTimeoutMax + replica.Crowd.Patience;
+        _until = turn.Now + Settings.ElectionTimeoutMax + replica.LoadScaling.Patience;
         Continue(transferee, progress, turn);
     }
 

@@ -36,7 +36,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     public IReadOnlyList<int>? Classes { get; set; }
 
     /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
-    public Func<ShardSight>? Sight { get; set; }
+    public Func<ShardLocation>? Location { get; set; }
 
     /// <summary>Records the feature levels that a peer reports in a message.</summary>
     public void Heard(Received received)
@@ -81,7 +81,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// a shard may move to them, and because a rollout is not complete without them.
     /// </summary>
     public IEnumerable<NodeId> HostsBehind(FeatureLevel level) =>
-        from host in Sight?.Invoke().Hosts ?? []
+        from host in Location?.Invoke().Hosts ?? []
         where !ledger.Configuration.IsMember(host.Node)
             && (host.IsRefused || !host.Levels.Covers(level) || !MeansTheSame(host.Classes, level))
         select host.Node;
@@ -120,7 +120,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     }
 
     private bool IsHostWith(NodeId node, FeatureLevel level) =>
-        Sight?.Invoke().Hosts.Any(host => host.Node == node && host.Levels.Covers(level)) == true;
+        Location?.Invoke().Hosts.Any(host => host.Node == node && host.Levels.Covers(level)) == true;
 
     /// <summary>Whether every peer that has reported its level supports this one.</summary>
     public bool DoAllHeardKnow(FeatureLevel level) => _heard.Values.All(heard => heard.Covers(level));

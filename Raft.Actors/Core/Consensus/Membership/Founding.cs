@@ -51,10 +51,10 @@ internal sealed class Founding(Replica replica)
         && replica.Ledger is { IsEmpty: true } ledger && ledger.Configuration.IsVoter(replica.Self);
 
     /// <summary>
-    /// Returns a <see cref="Doubt"/> that comes and goes with the other groups of the process, or null. Only its first
+    /// Returns a <see cref="Veto"/> that comes and goes with the other groups of the process, or null. Only its first
     /// call may block.
     /// </summary>
-    public Func<string?>? HostDoubt { get; set; }
+    public Func<string?>? HostVeto { get; set; }
 
     /// <summary>
     /// Whether the node's settings made it a founder, and a leader treats it as a newcomer: as another disk of a
@@ -73,9 +73,9 @@ internal sealed class Founding(Replica replica)
     /// What this empty node has found in its folder and what the operator should do, or null. The doubt ends when the
     /// node joins a history.
     /// </summary>
-    public string? Doubt
+    public string? Veto
     {
-        get => replica.Ledger.IsEmpty ? field ?? (CouldFoundByItself ? HostDoubt?.Invoke() : null) : null;
+        get => replica.Ledger.IsEmpty ? field ?? (CouldFoundByItself ? HostVeto?.Invoke() : null) : null;
         set;
     }
 
@@ -83,19 +83,19 @@ internal sealed class Founding(Replica replica)
     public bool HasAutopilot { get; set; }
 
     /// <summary>Whether autopilot has found the group on another member of Akka.Cluster.</summary>
-    public bool IsGroupSeen { get => field || Sight?.Invoke().IsSetFounded == true; set; }
+    public bool IsGroupSeen { get => field || Location?.Invoke().IsSetFounded == true; set; }
 
     /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
-    public Func<ShardSight>? Sight { get; set; }
+    public Func<ShardLocation>? Location { get; set; }
 
     /// <summary>Whether only the lack of an operator's order makes this node object to a founding.</summary>
-    public bool AwaitsOrder => NeedsOrder && _allowedUntil is null && Doubt is null && (IsOpen || HasAutopilot);
+    public bool AwaitsBootstrap => NeedsBootstrap && _allowedUntil is null && Veto is null && (IsOpen || HasAutopilot);
 
     /// <summary>Whether the node has the order, and no entry yet.</summary>
-    public bool HasOrder => NeedsOrder && _allowedUntil is not null;
+    public bool HasOrder => NeedsBootstrap && _allowedUntil is not null;
 
     /// <summary>Whether the node may become the only voter of a new group, if autopilot tells it to.</summary>
-    public bool MayBootstrap => Doubt is null && (HasOrder || !NeedsOrder);
+    public bool MayBootstrap => Veto is null && (HasOrder || !NeedsBootstrap);
 
     /// <summary>
     /// Why this node or a listed member objects to founding a cluster, for the log and the status; or null.
@@ -122,9 +122,9 @@ internal sealed class Founding(Replica replica)
     public bool Forbids =>
         MayHideData || (replica.Settings.Founders != Founders.Majority && IsOpen && Unheard.Any());
 
-    private bool NeedsOrder => replica.Settings.Founders == Founders.None && replica.Ledger.IsEmpty;
+    private bool NeedsBootstrap => replica.Settings.Founders == Founders.None && replica.Ledger.IsEmpty;
 
-    private string? OwnObjection => AwaitsOrder ? NoOrder : Doubt;
+    private string? OwnObjection => AwaitsBootstrap ? NoOrder : Veto;
 
     /// <summary>
     /// How long silent members get to report their data: enough to connect and to complete a round trip.
@@ -172,8 +172,8 @@ internal sealed class Founding(Replica replica)
     public bool Objects(Received received, Turn turn)
     {
         Expire(turn.Now);
-        if (Sight is not null && replica.Ledger.IsEmpty)
-            return !Sight().Invites(replica.Self, received);
+        if (Location is not null && replica.Ledger.IsEmpty)
+            return !Location().Invites(replica.Self, received);
         if (OwnObjection is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot
             || (HasHistory(received) && received.Message is not RequestVote { AsksLogEnd: true }))
             return false;
@@ -225,7 +225,7 @@ internal sealed class Founding(Replica replica)
 
     private string? Obstacle(TimeSpan now)
     {
-        if (!AwaitsOrder && Objection is { } objection)
+        if (!AwaitsBootstrap && Objection is { } objection)
             return objection;
         if (KnowsHistory)
             return $"{string.Join(", ", _withHistory)} has the data of one. This node waits for its leader. If no "
@@ -233,7 +233,7 @@ internal sealed class Founding(Replica replica)
         // The members first get the time to report their data. Autopilot, which lists none, has its own log line.
         if (!Forbids || _quietSince is not { } since || now - since < Patience)
             return null;
-        if (AwaitsOrder)
+        if (AwaitsBootstrap)
             return NoOrder;
         return $"it waits until {string.Join(", ", Unheard)} confirms that it is empty too. Start all first members"
             + (HasOrder ? "" : ", or set raft.founders = majority if you are sure that this cluster is new");

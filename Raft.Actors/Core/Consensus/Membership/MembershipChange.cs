@@ -254,7 +254,7 @@ internal sealed class MembershipChange(
     };
 
     private string? WhyUnfit(NodeId node) =>
-        peers.GetValueOrDefault(node) is { } progress ? MemberJudge.WhyUnfit(replica, node, progress) : null;
+        peers.GetValueOrDefault(node) is { } progress ? MemberDiagnosis.WhyUnfit(replica, node, progress) : null;
 
     /// <summary>The refusal of a change after which no majority of the voters would respond, or null.</summary>
     private CommandAnswer? WithoutMajority(ChangeMembership change, TimeSpan now)

@@ -10,7 +10,7 @@ namespace Raft.Actors.Driver;
 /// A difference between two members' states ends when their states are equal at a later index. A difference in command
 /// results stays, because equal results later do not show that the cause is gone. Both kinds are forgotten when either
 /// member restarts or installs a snapshot. Being outvoted and stopped outlasts that: the member stores it, and reports
-/// it in its <see cref="Standing"/>.
+/// it in its <see cref="StateTrust"/>.
 /// </para>
 /// </summary>
 internal sealed class Differences
@@ -44,13 +44,13 @@ internal sealed class Differences
             _members[report.Node] = member = new Reporter(report);
         }
 
-        var (before, standing) = (Standing.Of(member!.Report), Standing.Of(report));
+        var (before, trust) = (StateTrust.Of(member!.Report), StateTrust.Of(report));
         member.Report = report;
-        if (before.OutvotedAt > 0 && standing.OutvotedAt == 0)
+        if (before.OutvotedAt > 0 && trust.OutvotedAt == 0)
             _outvoted.Remove(report.Node);
         foreach (var reported in report.Checkpoints)
         {
-            var countsNow = standing.IsWitness && !before.IsWitness && reported == report.Checkpoints[^1];
+            var countsNow = trust.IsWitness && !before.IsWitness && reported == report.Checkpoints[^1];
             var isKnown = member.Checkpoints.TryGetValue(reported.Index, out var known);
             var checkpoint = reported with { State = reported.State ?? known.State };
             if (isKnown && known == checkpoint && !countsNow)
@@ -97,20 +97,20 @@ internal sealed class Differences
     /// Whether only some of its checkpoints have a hash of the state. If so, only those can make it trusted again, and
     /// equal results alone cannot.
     /// </param>
-    public Standing Judge(NodeId node, ClusterConfiguration configuration, bool byStates = false)
+    public StateTrust Judge(NodeId node, ClusterConfiguration configuration, bool byStates = false)
     {
-        var standing = StandingOf(node);
-        if (standing.OutvotedAt > 0)
-            return IsAcquitted(node, configuration, byStates) ? default : standing;
+        var trust = TrustOf(node);
+        if (trust.OutvotedAt > 0)
+            return IsAcquitted(node, configuration, byStates) ? default : trust;
         if (Stopped.Contains(node))
-            return standing with { OutvotedAt = OutvotedAt(node) };
-        return standing.IsCopy && IsConfirmed(node, configuration, byStates) ? default : standing;
+            return trust with { OutvotedAt = OutvotedAt(node) };
+        return trust.IsCopy && IsConfirmed(node, configuration, byStates) ? default : trust;
     }
 
-    private Standing StandingOf(NodeId node) => Standing.Of(_members[node].Report);
+    private StateTrust TrustOf(NodeId node) => StateTrust.Of(_members[node].Report);
 
     private long OutvotedAt(NodeId node) =>
-        StandingOf(node).OutvotedAt is > 0 and var stored ? stored : _outvoted.GetValueOrDefault(node);
+        TrustOf(node).OutvotedAt is > 0 and var stored ? stored : _outvoted.GetValueOrDefault(node);
 
     /// <summary>
     /// Whether an outvoted member can be trusted again, because it now forms a majority with trusted voters that have
@@ -118,9 +118,9 @@ internal sealed class Differences
     /// </summary>
     private bool IsAcquitted(NodeId node, ClusterConfiguration configuration, bool byStates) =>
         Agreements(node, byStates).Any(equal =>
-            equal.Exists(other => configuration.IsVoter(other) && StandingOf(other).IsWitness)
+            equal.Exists(other => configuration.IsVoter(other) && TrustOf(other).IsWitness)
             && IsMajority(
-                equal.FindAll(one => one == node ? !StandingOf(one).IsCopy : StandingOf(one).IsWitness),
+                equal.FindAll(one => one == node ? !TrustOf(one).IsCopy : TrustOf(one).IsWitness),
                 configuration));
 
     /// <summary>
@@ -129,7 +129,7 @@ internal sealed class Differences
     /// </summary>
     private bool IsConfirmed(NodeId node, ClusterConfiguration configuration, bool byStates) =>
         Agreements(node, byStates).Any(equal =>
-            IsMajority(equal.FindAll(one => StandingOf(one).IsWitness), configuration)
+            IsMajority(equal.FindAll(one => TrustOf(one).IsWitness), configuration)
             || configuration.Voters.Union(configuration.Outgoing)
                 .All(one => equal.Contains(one) && OutvotedAt(one) == 0));
 
@@ -161,7 +161,7 @@ internal sealed class Differences
         {
             // Voters that are known to differ from each other cannot outvote a third one together. This guarantees that
             // the comparison never stops a majority.
-            var agreeing = equal.Where(node => StandingOf(node).IsWitness
+            var agreeing = equal.Where(node => TrustOf(node).IsWitness
                 && (!_outvoted.ContainsKey(node) || !equal.Any(other => Differ(node, other)))).ToList();
             var others = hashes.Where(one => one.Hash != equal.Key).Select(one => one.Node).ToList();
             if (others.Count == 0 || agreeing.Any(node => agreeing.Any(other => Differ(node, other)))

@@ -31,7 +31,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         : null;
 
     /// <summary>How far this node's state can be trusted.</summary>
-    public Standing Standing { get; private set; }
+    public StateTrust StateTrust { get; private set; }
 
     /// <summary>The comparison with the members of older releases.</summary>
     public ReleaseComparison Releases => field ??= new(_differences, thread);
@@ -63,20 +63,20 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     /// Adopts the stored standing at startup. An outvoted node stays stopped, unless the operator has since turned off
     /// the comparison or set <c>raft.on-divergence</c> so that it only reports.
     /// </summary>
-    public void Remember(Standing stored)
+    public void Remember(StateTrust stored)
     {
         _restores = node.Applier.Hashes.Restores;
-        Standing = node.Role.Replica.Lost.LacksState ? Standing.Copy : stored;
-        if (Standing.OutvotedAt == 0)
+        StateTrust = node.Role.Replica.Lost.LacksState ? StateTrust.Copy : stored;
+        if (StateTrust.OutvotedAt == 0)
             return;
         if (Interval > TimeSpan.Zero && StopsIfOutvoted)
         {
-            Adopt(Standing);
+            Adopt(StateTrust);
             node.Role.Replica.Diverged = Announce(_differences.SeenBy(Self));
             return;
         }
 
-        Standing = stored with { OutvotedAt = 0 };
+        StateTrust = stored with { OutvotedAt = 0 };
         thread.Warn(
             $"The state of this node differed from the majority at index {stored.OutvotedAt}. Its settings overrule "
             + "that (raft.on-divergence, raft.compare-interval): it serves again, and can give its state to others",
@@ -109,7 +109,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     {
         switch (message)
         {
-            case AppendEntries append when IsPossible && (IsDue(to) || Standing.OutvotedAt > 0):
+            case AppendEntries append when IsPossible && (IsDue(to) || StateTrust.OutvotedAt > 0):
                 return append with { Hashes = [Report(), .. Relayed(to)] };
             case AppendReply reply when _owesReport && IsPossible:
                 _owesReport = false;
@@ -149,7 +149,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             // The state was just replaced by a snapshot. If that is from before the divergence, the node stays
             // outvoted, because it will replay the local entries that may have caused the difference.
             _restores = node.Applier.Hashes.Restores;
-            Adopt(node.Applier.AppliedIndex >= Standing.OutvotedAt ? Standing.Copy : Standing with { IsCopy = true });
+            Adopt(node.Applier.AppliedIndex >= StateTrust.OutvotedAt ? StateTrust.Copy : StateTrust with { IsCopy =
+                true });
         }
 
         _sampler?.TurnEnded();
@@ -160,7 +161,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
         _differences.KeepOnly(Members, Self);
         if (!node.Abilities.IsBuiltIn)
             Releases.Update(_own!);
-        if (_differences.Judge(Self, Members, byStates: _sampler is not null) is var judged && judged != Standing)
+        if (_differences.Judge(Self, Members, byStates: _sampler is not null) is var judged && judged != StateTrust)
             Adopt(judged);
         var found = _differences.SeenBy(Self) ?? _fromLog;
         return found == Divergence && _differences.Stopped.SequenceEqual(_stopped)
@@ -175,17 +176,17 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     private void CompareWithLog()
     {
         // Wait for the end of the replay, because later entries complete most of those effects.
-        var differs = node.Abilities.Agenda is { HasUnknownEffects: true } && node.Role.Replica.HasReplayed;
+        var differs = node.Abilities.PendingWork is { HasUnknownEffects: true } && node.Role.Replica.HasReplayed;
         if (differs == (_fromLog is not null))
             return;
         _fromLog = differs ? new(node.Applier.AppliedIndex, [Self], HasMajority: true, StopsServing: false) : null;
         Report();
     }
 
-    private void Adopt(Standing standing)
+    private void Adopt(StateTrust trust)
     {
-        (Standing, _owesReport) = (standing, true);
-        node.Role.Replica.OutvotedAt = standing.OutvotedAt;
+        (StateTrust, _owesReport) = (trust, true);
+        node.Role.Replica.OutvotedAt = trust.OutvotedAt;
         Report();
     }
 
@@ -203,7 +204,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     {
         var (now, index) = (node.Now, node.Applier.AppliedIndex);
         // Among many groups, an idle one repeats its report less often.
-        var delay = 2 * node.Role.Replica.Crowd.HeartbeatDelay(node.Settings.Consensus);
+        var delay = 2 * node.Role.Replica.LoadScaling.HeartbeatDelay(node.Settings.Consensus);
         if (_sentAt.TryGetValue(to, out var last) && now - last.At < Interval + (last.Index == index ? delay : default))
             return false;
         if (_sentAt.Count > MemberRules.MaxMembers)
@@ -241,12 +242,12 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             _life = (hashes.Restores, (long)FieldHash.Empty.And(node.Now.Ticks).And(node.Position).Value);
         _hasNews = true;
         var (life, latest) = (_life.Value.Number, Latest(hashes));
-        if (_own?.Life == life && Standing.Of(_own) == Standing && latest.SequenceEqual(_own.Checkpoints))
+        if (_own?.Life == life && StateTrust.Of(_own) == StateTrust && latest.SequenceEqual(_own.Checkpoints))
             return _own;
         _own = new HashReport(Self, life, node.Applier.MachineLevel, StopsIfOutvoted, latest)
         {
-            DivergedAt = Standing.OutvotedAt,
-            IsCopy = Standing.IsCopy,
+            DivergedAt = StateTrust.OutvotedAt,
+            IsCopy = StateTrust.IsCopy,
             ReplayGeneration = node.Abilities.IsBuiltIn ? 0 : node.Settings.ReplayGeneration,
             HashKind = node.Applier.HashKind,
         };

@@ -3,29 +3,29 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
-/// <summary>Compares one replay of a log with the witness that the node has stored before.</summary>
-/// <param name="witness">The witness.</param>
+/// <summary>Compares one replay of a log with the digest that the node has stored before.</summary>
+/// <param name="digest">The digest.</param>
 /// <param name="applier">Has restored the latest snapshot, and has applied nothing since.</param>
-internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
+internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
 {
     private Func<ulong>? _stateHash;
     private bool _haveRepliesChanged;
 
-    public ReplayWitness Witness => witness;
+    public ReplayDigest Digest => digest;
 
     /// <summary>The first entry of the replay.</summary>
     public long First { get; } = applier.AppliedIndex + 1;
 
-    /// <summary>Whether the replay has reached a state with a hash in the witness.</summary>
+    /// <summary>Whether the replay has reached a state with a hash in the digest.</summary>
     public bool ComparesState => _stateHash is not null;
 
-    /// <summary>The witness of a mark, unless the node's state has been replaced since; otherwise null.</summary>
+    /// <summary>The digest of a mark, unless the node's state has been replaced since; otherwise null.</summary>
     /// <param name="mark">The stored mark, or null.</param>
     /// <param name="ledger">The node's ledger.</param>
     /// <param name="latest">The latest snapshot, also the empty one with which a repair begins; or null.</param>
-    public static ReplayWitness? WitnessIn(HighWaterMark? mark, Ledger ledger, LedgerSnapshot? latest)
+    public static ReplayDigest? DigestIn(HighWaterMark? mark, Ledger ledger, LedgerSnapshot? latest)
     {
-        if (mark?.Witness is not { } stored)
+        if (mark?.Digest is not { } stored)
             return null;
         // A recovery begins a new epoch, but keeps the log before it.
         var isBeforeRecovery = mark.Incarnation == ledger.Bootstrap?.Incarnation && stored.Index < ledger.EpochStart;
@@ -37,17 +37,17 @@ internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
     }
 
     /// <summary>Whether the witnessed entries are in a log: neither in its snapshot, nor lost by its disk.</summary>
-    public bool IsPossibleWith(EntryLog log) => witness.Index >= First && log.TermAt(witness.Index) == witness.Term;
+    public bool IsPossibleWith(EntryLog log) => digest.Index >= First && log.TermAt(digest.Index) == digest.Term;
 
     /// <summary>Looks at the result of the entry that was just applied. Returns whether it was the last one.</summary>
     public bool Applied()
     {
         var index = applier.AppliedIndex;
-        if (witness.Sample is { } sample && sample.Index == index && sample.Kind == applier.HashKind)
+        if (digest.Sample is { } sample && sample.Index == index && sample.Kind == applier.HashKind)
             _stateHash = applier.CaptureHash();
-        if (index < witness.Index)
+        if (index < digest.Index)
             return false;
-        _haveRepliesChanged = applier.Hashes.Chain != witness.Chain;
+        _haveRepliesChanged = applier.Hashes.Chain != digest.Chain;
         return true;
     }
 
@@ -66,8 +66,8 @@ internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
     public ReplayDifference? Compare()
     {
         if (_haveRepliesChanged)
-            return new(First, witness.Index, IsInState: false);
-        return ComparesState && !HasSameState() ? new(First, witness.Sample!.Index, IsInState: true) : null;
+            return new(First, digest.Index, IsInState: false);
+        return ComparesState && !HasSameState() ? new(First, digest.Sample!.Index, IsInState: true) : null;
     }
 
     /// <summary>Whether this replay has repeated the comparison that found a difference earlier.</summary>
@@ -77,7 +77,7 @@ internal sealed class ReplayCheck(ReplayWitness witness, Applier applier)
     {
         try
         {
-            return _stateHash!() == witness.Sample!.Hash;
+            return _stateHash!() == digest.Sample!.Hash;
         }
         catch (Machines.UnrestorableStateException)
         {

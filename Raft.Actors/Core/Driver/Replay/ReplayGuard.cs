@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Notices a release that changes the past. It gives the high-water mark a <see cref="ReplayWitness"/>, and compares
+/// Notices a release that changes the past. It gives the high-water mark a <see cref="ReplayDigest"/>, and compares
 /// the replay after the next start with it. To report a change, it only watches the usual replay. To stop for one, it
 /// replays before the node has a role, so that nothing is served, sent or written until the result is known.
 /// </summary>
@@ -17,7 +17,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         + "with the right state leads.";
 
     private ReplayCheck? _check;                // until its result is known
-    private ReplayWitness? _witness;
+    private ReplayDigest? _digest;
     private ReplayDifference? _difference;
     private bool _isEvidence;                   // the witness shows the difference, so a rollback can end that
     private bool _isUnsaved;                    // the difference
@@ -45,7 +45,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 
     private string DevelopmentHint => node.Settings.IsDevelopment ? InDevelopment : "";
 
-    private string Advice => IsInSnapshot || _witness is { IsDisputed: true }
+    private string Advice => IsInSnapshot || _digest is { IsDisputed: true }
         ? "A rollback cannot correct this node. If another one has the right state, let it lead, and reset this one "
             + "(raft reset). Otherwise restore a backup, or accept the change by raising raft.replay.generation."
         : Remedies.RollBack + BeforeActivation;
@@ -60,17 +60,17 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     public void Start(HighWaterMark? mark, Action then)
     {
         _restores = Applier.Hashes.Restores;
-        if (ReplayCheck.WitnessIn(mark, node.Ledger, kept.Record?.Snapshot) is { } stored
+        if (ReplayCheck.DigestIn(mark, node.Ledger, kept.Record?.Snapshot) is { } stored
             && stored.Generation == node.Settings.ReplayGeneration)
         {
             _difference = stored.Difference;
             if (new ReplayCheck(stored, Applier) is var check && check.IsPossibleWith(node.Ledger.Log))
-                (_check, _witness) = (check, stored);
+                (_check, _digest) = (check, stored);
             else if (_difference is not null)
                 Warn();
         }
 
-        if (_check is { Witness.IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop)
+        if (_check is { Digest.IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop)
             ReplayFirst(_check, then);
         else
             then();
@@ -85,41 +85,41 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 
     /// <summary>The reason to stop, when the state machine has thrown on an entry.</summary>
     public string Explain(LogEntry entry, Exception broken) =>
-        ApplyFailure.Explain(entry, broken, Applier, wasApplied: entry.Index <= _check?.Witness.Index);
+        ApplyFailure.Explain(entry, broken, Applier, wasApplied: entry.Index <= _check?.Digest.Index);
 
-    /// <summary>The witness for the next mark, or null. It is the same object until it has changed.</summary>
-    public ReplayWitness? Witness()
+    /// <summary>The digest for the next mark, or null. It is the same object until it has changed.</summary>
+    public ReplayDigest? Digest()
     {
         if (node.Abilities.IsBuiltIn || Applier.IsRestoring)
-            return _witness;
+            return _digest;
         ForgetIfReplaced();
         if (_check is not null || (_isEvidence && !IsInSnapshot))
-            return _witness;
+            return _digest;
         _isDisputed |= node.Comparison.IsDisputed;
         var index = Applier.Hashes.Last.Index;
-        var sample = node.Comparison.SampleAfter(_witness?.Sample?.Index ?? 0);
-        var isCurrent = index == _witness?.Index && sample is null && _isDisputed == _witness.IsDisputed;
+        var sample = node.Comparison.SampleAfter(_digest?.Sample?.Index ?? 0);
+        var isCurrent = index == _digest?.Index && sample is null && _isDisputed == _digest.IsDisputed;
         if (isCurrent || index == 0 || node.Ledger.Log.TermAt(index) is not { } term)
-            return _witness;
+            return _digest;
         var hashes = Applier.Hashes;
-        return _witness = new(node.Settings.ReplayGeneration, hashes.RestoredAt, index, term, hashes.Chain)
+        return _digest = new(node.Settings.ReplayGeneration, hashes.RestoredAt, index, term, hashes.Chain)
         {
-            Sample = sample ?? _witness?.Sample,
+            Sample = sample ?? _digest?.Sample,
             Difference = _difference,
             IsDisputed = _isDisputed,
         };
     }
 
     /// <summary>A mark is durable.</summary>
-    public void Saved(HighWaterMark mark) => _isUnsaved &= mark.Witness?.Difference != _difference;
+    public void Saved(HighWaterMark mark) => _isUnsaved &= mark.Digest?.Difference != _difference;
 
     private void Watch(LogEntry entry)
     {
         ForgetIfReplaced();
-        if (_check is not { } check || entry.Index > check.Witness.Index || !check.Applied())
+        if (_check is not { } check || entry.Index > check.Digest.Index || !check.Applied())
             return;
         if (!check.IsPossibleWith(node.Ledger.Log))
-            (_check, _witness) = (null, null);
+            (_check, _digest) = (null, null);
         else if (check.ComparesState && IsHashSlow)
             CompareInBackground(check);
         else
@@ -188,9 +188,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         else if (found is not null)
             _difference = found with { First = _difference.First };
         _isEvidence = found is not null;
-        _isUnsaved = _isEvidence && _difference != check.Witness.Difference;
-        if (_difference != check.Witness.Difference)
-            _witness = check.Witness with { Difference = _difference };
+        _isUnsaved = _isEvidence && _difference != check.Digest.Difference;
+        if (_difference != check.Digest.Difference)
+            _digest = check.Digest with { Difference = _difference };
         if (_difference is not null)
             Warn();
     }
@@ -205,7 +205,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         if (_restores == Applier.Hashes.Restores)
             return;
         _restores = Applier.Hashes.Restores;
-        (_check, _witness, _difference) = (null, null, null);
+        (_check, _digest, _difference) = (null, null, null);
         _isEvidence = _isUnsaved = _isDisputed = false;
     }
 }

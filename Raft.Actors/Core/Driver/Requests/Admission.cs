@@ -70,7 +70,7 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     public Propose? FreeMemory()
     {
         WarnOfSize();
-        WarnOfAgenda();
+        WarnOfPendingWork();
         var isTooLong = Memory.HasTooMuchHistory
             || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
         if (node.Role is not Leader leader || node.Now < _freeAt || (!isTooLong && WhyFull(0) is null))
@@ -133,9 +133,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         return new CommandAnswer.NotCommitted(reason);
     }
 
-    private void WarnOfAgenda()
+    private void WarnOfPendingWork()
     {
-        if (Memory.HasTooLargeAgenda && Memory.Room > 0 && _warnings.Allows(nameof(WarnOfAgenda)))
+        if (Memory.HasTooMuchPendingWork && Memory.Room > 0 && _warnings.Allows(nameof(WarnOfPendingWork)))
             thread.Warn(
                 $"{Memory.Describe("With its timers and effects, the state is too large", MemoryShare.State)}. No "
                 + "command is refused for them, so all nodes can run out of memory. Give them more, or set "

@@ -23,7 +23,7 @@ internal static class FoundingReport
     {
         if (!node.Ledger.IsEmpty && !HasOnlyFirstProposal(node.Role.Replica))
             return FoundingStage.HasHistory;
-        if (node.Role.Replica.Founding.Doubt is not null)
+        if (node.Role.Replica.Founding.Veto is not null)
             return FoundingStage.Doubts;
         return HaveSameMembers(node.Ledger.Configuration, node.Settings.InitialConfiguration)
             ? FoundingStage.Empty

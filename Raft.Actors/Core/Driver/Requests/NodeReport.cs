@@ -31,13 +31,13 @@ internal static class NodeReport
             IsMemoryFull = node.Memory.IsFull,
             AreLeasesFull = node.Memory.AreLeasesFull,
             AwaitsRepair = replica.Lost.LacksState,
-            IsCutOff = node.Serving.Has(Hindrances.CutOff),
-            Hindrances = node.Serving.Hindrances & ~Hindrances.CutOff,
-            Doubt = node.Serving.Doubt,
+            IsCutOff = node.Serving.Has(Blockers.CutOff),
+            Blockers = node.Serving.Blockers & ~Blockers.CutOff,
+            Veto = node.Serving.Veto,
             Founding = FoundingReport.Of(node),
             Symptoms = [.. NodeSymptoms.Of(node), .. outside ?? []],
             ListedAddress = node.Settings.ListedMembers.Members.GetValueOrDefault(node.Settings.Node)?.Address,
-            Referral = node.Settings.Sight?.Invoke() is { IsElsewhere: true, Entry: { History: not 0 } shard }
+            Referral = node.Settings.Location?.Invoke() is { IsElsewhere: true, Entry: { History: not 0 } shard }
                 ? shard.Members
                 : null,
             Divergence = node.Comparison.Divergence,

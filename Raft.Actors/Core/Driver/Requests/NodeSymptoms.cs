@@ -11,7 +11,7 @@ internal static class NodeSymptoms
         .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms)
         .Concat(new[] { node.Replay.Symptom, node.Comparison.Releases.Symptom, node.Succession?.Symptom }
             .OfType<Symptom>())
-        .Concat(node.HasState && node.Abilities.Agenda?.Failures is { Count: > 0 } failures
+        .Concat(node.HasState && node.Abilities.PendingWork?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])
         .Concat(node.Succession is { WouldReplayUnrecorded: true } versions
@@ -24,7 +24,7 @@ internal static class NodeSymptoms
             yield break;
         foreach (var member in node.Ledger.Configuration.Members.Values)
         {
-            if (leader.Peers.GetValueOrDefault(member.Node) is { } progress && MemberJudge.SymptomOf(
+            if (leader.Peers.GetValueOrDefault(member.Node) is { } progress && MemberDiagnosis.SymptomOf(
                 leader.Replica, member, progress, node.Now, leader.ClockMs(node.Now)) is { } symptom)
                 yield return symptom;
         }
@@ -37,7 +37,7 @@ internal static class NodeSymptoms
         if (clocks.IsConfirmed == false)
             yield return new(
                 ProblemCode.ClockDiffers, node.Settings.Node,
-                $"{node.WallClock.Doubt()}, so commands that read Context.UtcNow and timers for a UTC time wait.")
+                $"{node.WallClock.Mismatch()}, so commands that read Context.UtcNow and timers for a UTC time wait.")
             {
                 Advice = "Correct the clocks of the machines, for example with NTP.",
             };

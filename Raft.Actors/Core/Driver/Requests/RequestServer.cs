@@ -37,7 +37,7 @@ internal sealed class RequestServer(
             requests.Park(call, caller, node.Now);              // its rights may be older than an earlier leader's
         else if (node.Role is Leader || IsServedByAnyNode(call.Request))
             return ServeHere(call, caller);
-        else if (node.Serving.Has(Hindrances.Removed))
+        else if (node.Serving.Has(Blockers.Removed))
             requests.Answer(caller, Requests.Refusal(call, Serving.Removed) with { Code = RefusalCode.Removed });
         else if (node.Role is not Follower || Replica.Leader is not { } leader)
             requests.Park(call, caller, node.Now);
@@ -86,7 +86,7 @@ internal sealed class RequestServer(
         if (request is not (ClientCommand
             or ClientRead { Consistency: not ReadConsistency.Stale, Query.IsEmpty: false }))
             return null;
-        return node.Serving.Has(Hindrances.Outnumbered) && node.Abilities.StopsWhenOutnumbered
+        return node.Serving.Has(Blockers.Outnumbered) && node.Abilities.StopsWhenOutnumbered
             && node.Gate.Strangers is { } strangers ? NodeStatus.HistoryAlarm(strangers)
             : node.Role is Leader && node.Ledger.Configuration.AwaitedVoters > 0 ? Serving.AwaitsVoters
             : null;
@@ -127,8 +127,8 @@ internal sealed class RequestServer(
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {
-        if (node.Settings.Shard?.DoubtOf(call.ShardNumber, call.Shards) is { } doubt)
-            requests.Limits.Warn("A ShardedClient lists its shards out of order", doubt);
+        if (node.Settings.Shard?.VetoOf(call.ShardNumber, call.Shards) is { } veto)
+            requests.Limits.Warn("A ShardedClient lists its shards out of order", veto);
         switch (call.Request)
         {
             case ClientCommand or OpenSession or ChangeMembership or TransferLeadership or ReadLog or GetStateHash
@@ -136,7 +136,7 @@ internal sealed class RequestServer(
                 requests.Answer(caller, RightsChanged.Instance);
                 break;
             case ClientCommand command when node.Succession is { } versions
-                && ActivationOrder.Read(command.Command) is { } activation:
+                && ActivationRequest.Read(command.Command) is { } activation:
                 return versions.Order(activation, caller);
             case ClientCommand command: return Propose(command, call, caller);
             case OpenSession:

@@ -50,7 +50,7 @@ internal sealed class Activation(
     /// Starts an activation or a rehearsal, or adds the caller to the same one if it is in progress. The caller gets
     /// its answer when that ends. Returns a signal for the role, or null.
     /// </summary>
-    public Signal? Begin(ActivationOrder order, ICaller caller, Leader leader)
+    public Signal? Begin(ActivationRequest order, ICaller caller, Leader leader)
     {
         if (AnswerTo(order, leader) is { } answer)
         {
@@ -89,7 +89,7 @@ internal sealed class Activation(
     }
 
     /// <summary>The answer to an order that needs no attempt or cannot have one now; otherwise null.</summary>
-    private CommandAnswer? AnswerTo(ActivationOrder order, Leader leader)
+    private CommandAnswer? AnswerTo(ActivationRequest order, Leader leader)
     {
         var version = order.Version;
         if (version <= machine.Active)
@@ -151,9 +151,9 @@ internal sealed class Activation(
         callers.ForEach(caller => requests.Answer(caller, answer));
     }
 
-    private sealed class Attempt(ActivationOrder order, Leader leader, TimeSpan until)
+    private sealed class Attempt(ActivationRequest order, Leader leader, TimeSpan until)
     {
-        public ActivationOrder Order => order;
+        public ActivationRequest Order => order;
 
         public Leader Leader => leader;
 

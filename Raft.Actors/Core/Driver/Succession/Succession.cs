@@ -134,7 +134,8 @@ internal sealed class Succession : ICaller
     /// <summary>
     /// Handles an order to activate a version. Only the leader gets it. Returns a signal for the role, or null.
     /// </summary>
-    public Signal? Order(ActivationOrder order, ICaller caller) => _activation.Begin(order, caller, (Leader)_node.Role);
+    public Signal? Order(ActivationRequest order, ICaller caller) =>
+        _activation.Begin(order, caller, (Leader)_node.Role);
 
     /// <summary>Returns the refusal of a command, or else the feature level that the log must get before it.</summary>
     public (CommandAnswer? Refusal, FeatureLevel Level) Admit(ReadOnlyMemory<byte> command)
@@ -239,7 +240,7 @@ internal sealed class Succession : ICaller
             : _ready?.Leader == leader ? _ready
             : (leader, now);
         if (now - _ready?.Since >= after)
-            _activation.Begin(new ActivationOrder(Newest, IsRehearsal: false), this, leader);
+            _activation.Begin(new ActivationRequest(Newest, IsRehearsal: false), this, leader);
     }
 
     /// <summary>

@@ -80,13 +80,13 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     }
 
     /// <summary>The problems that keep a node itself from serving. Those of other members never do.</summary>
-    public static IEnumerable<GroupProblem> Hindering(NodeId node, IEnumerable<GroupProblem> problems) =>
+    public static IEnumerable<GroupProblem> Blocking(NodeId node, IEnumerable<GroupProblem> problems) =>
         problems.Where(problem => problem.Member == node && problem.Code.StopsServing()).OrderBy(one => one.Code);
 
     /// <summary>Why a node is not ready and what to do, as one paragraph; null if it is ready.</summary>
     public static string? WhyNotReady(NodeId node, IReadOnlyList<GroupProblem> problems, bool withDetail = false)
     {
-        if (Hindering(node, problems).FirstOrDefault() is not { } first)
+        if (Blocking(node, problems).FirstOrDefault() is not { } first)
             return null;
         // A slow disk alone leaves a node ready, because all members may have one. But it explains these.
         if (first.Code is ProblemCode.CutOff or ProblemCode.MemberLagging or ProblemCode.MemberSilent
@@ -169,13 +169,13 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     private static Symptom Stranger(NodeStatus status, NodeId other) => new(
         ProblemCode.OtherHistory, other, $"{status.Node} ignores {other}, {NodeStatus.OfOtherHistory}")
     {
-        Advice = status.Serving.Has(Hindrances.NoLeader | Hindrances.Outnumbered) || other == status.Node
+        Advice = status.Serving.Has(Blockers.NoLeader | Blockers.Outnumbered) || other == status.Node
             || !status.Configuration.IsMember(other) ? Remedies.ChooseHistory : null,
     };
 
     private string? LagOf(NodeStatus status) => MaxApplyLag switch
     {
-        null => status.Serving.Has(Hindrances.Behind) ? "The node is catching up with its leader." : null,
+        null => status.Serving.Has(Blockers.Behind) ? "The node is catching up with its leader." : null,
         { } most when status.ApplyLag() > most => string.Create(
             CultureInfo.InvariantCulture,
             $"{status.ApplyLag()} committed entries are not applied yet, and raft.host.max-apply-lag is {most}."),

@@ -1,6 +1,6 @@
 namespace Raft.Actors.Protocol;
 
-/// <summary>Says why a node cannot serve. Of the hindrances that follow from each other, it names the cause.</summary>
+/// <summary>Says why a node cannot serve. Of the blockers that follow from each other, it names the cause.</summary>
 internal static class ServingSymptoms
 {
     /// <summary>The sentence for a node that only lacks a leader.</summary>
@@ -27,11 +27,11 @@ internal static class ServingSymptoms
     /// <param name="divergence">The members whose states differ, or null.</param>
     public static IEnumerable<Symptom> Of(Serving serving, NodeId? node, Divergence? divergence)
     {
-        if (serving.Has(Hindrances.Diverged))
+        if (serving.Has(Blockers.Diverged))
             yield return new(
                 ProblemCode.Outvoted, node,
                 divergence?.ToString() ?? "The state of the node differs from the majority.");
-        else if (serving.Has(Hindrances.Repairing))
+        else if (serving.Has(Blockers.Repairing))
             yield return new(ProblemCode.Repairing, node, Repairing);
         if (CauseOf(serving) is var (code, sentence, advice))
             yield return new(code, node, sentence) { Advice = advice };
@@ -42,43 +42,43 @@ internal static class ServingSymptoms
         const string empty = $"{NoLeader} The node is empty, and";
         return serving switch
         {
-            _ when serving.Has(Hindrances.Removed) => (
+            _ when serving.Has(Blockers.Removed) => (
                 ProblemCode.MemberRemoved, "The node was removed from the cluster.", null),
-            _ when serving.Has(Hindrances.OtherDisk) => (
+            _ when serving.Has(Blockers.OtherDisk) => (
                 ProblemCode.DiskLost, DiskLost,
-                serving.Has(Hindrances.NoLeader)
+                serving.Has(Blockers.NoLeader)
                     ? $"First start the other voters. {Remedies.NoMajority} When they have a leader, add it again:"
                     : null),
-            { Doubt: { } doubt, IsReady: false } when !serving.Has(Hindrances.AwaitsOrder) => (
-                ProblemCode.NotFounded, $"{empty} founds no cluster: {doubt}.",
+            { Veto: { } veto, IsReady: false } when !serving.Has(Blockers.AwaitsBootstrap) => (
+                ProblemCode.NotFounded, $"{empty} founds no cluster: {veto}.",
                 "Correct that on the node that has found it, and start that node again."),
-            _ when serving.Has(Hindrances.AwaitsHistory) => (
+            _ when serving.Has(Blockers.AwaitsHistory) => (
                 ProblemCode.NotFounded, $"{empty} founds no cluster because another member has the data of one.",
                 $"Start the members that have data. {Remedies.NoMajority}"),
-            _ when serving.Has(Hindrances.AwaitsOrder) => (
+            _ when serving.Has(Blockers.AwaitsBootstrap) => (
                 ProblemCode.NotFounded, $"{empty} founds no cluster by itself (raft.founders = none).", null),
-            _ when serving.Has(Hindrances.AwaitsFounders) => (
+            _ when serving.Has(Blockers.AwaitsFounders) => (
                 ProblemCode.NotFounded,
                 $"{empty} founds a cluster when all of raft.members run and are empty too (raft.founders).",
                 "Start all of raft.members."),
-            _ when serving.Has(Hindrances.AwaitsAdding) => (
+            _ when serving.Has(Blockers.AwaitsAdding) => (
                 ProblemCode.MemberNotAdded, $"{empty} waits until a cluster adds it.", null),
-            _ when serving.Has(Hindrances.OtherAddress) => (
+            _ when serving.Has(Blockers.OtherAddress) => (
                 ProblemCode.NoLeader,
                 $"{NoLeader} The cluster knows this node at another address than its raft.members.",
                 "If it has moved, tell the cluster with raft add, or with raft move."),
-            _ when serving.Has(Hindrances.NoLeader) => (ProblemCode.NoLeader, NoLeader, null),
-            _ when serving.Has(Hindrances.Outnumbered) => (
+            _ when serving.Has(Blockers.NoLeader) => (ProblemCode.NoLeader, NoLeader, null),
+            _ when serving.Has(Blockers.Outnumbered) => (
                 ProblemCode.Outnumbered, "The voters of this node's history are no majority.", null),
-            _ when serving.Has(Hindrances.AwaitsVoters) => (
+            _ when serving.Has(Blockers.AwaitsVoters) => (
                 ProblemCode.AwaitsVoters,
                 "The node was restored or recovered, and waits until a majority of the members has joined it.", null),
-            _ when serving.Has(Hindrances.CutOff) => (
+            _ when serving.Has(Blockers.CutOff) => (
                 ProblemCode.CutOff,
                 "The node has had no recent round trip to its leader, or as the leader to a majority.", null),
-            _ when serving.Has(Hindrances.NotReplayed | Hindrances.Incomplete) => (
+            _ when serving.Has(Blockers.NotReplayed | Blockers.Incomplete) => (
                 ProblemCode.Starting,
-                serving.Has(Hindrances.Behind)
+                serving.Has(Blockers.Behind)
                     ? "The node has no data yet, and is catching up with its leader."
                     : "The node has no data yet.", null),
             _ => null,

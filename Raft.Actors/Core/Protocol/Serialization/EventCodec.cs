@@ -238,14 +238,14 @@ internal static class EventCodec
         to.Number(7, mark.LastLogIndex);
         to.Number(8, mark.DivergedAt);
         to.Number(9, mark.IsCopy ? 1 : 0);
-        WitnessCodec.Write(to, 10, mark.Witness);
+        ReplayDigestCodec.Write(to, 10, mark.Digest);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
     {
         long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
         var isCopy = false;
-        ReplayWitness? witness = null;
+        ReplayDigest? digest = null;
         NodeId? votedFor = null;
         while (from.Next())
         {
@@ -260,7 +260,7 @@ internal static class EventCodec
                 case 7: lastLogIndex = from.Number(); break;
                 case 8: divergedAt = from.Number(); break;
                 case 9: isCopy = from.Flag(); break;
-                case 10: witness = WitnessCodec.Read(from.Message()); break;
+                case 10: digest = ReplayDigestCodec.Read(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -269,7 +269,7 @@ internal static class EventCodec
         {
             DivergedAt = divergedAt,
             IsCopy = isCopy,
-            Witness = witness,
+            Digest = digest,
         };
     }
 

@@ -5,11 +5,11 @@ internal static class ShardCodec
 {
     public static IEnumerable<Format> Formats =>
     [
-        Format.Message<ShardOrder>("XO", Write, ReadOrder),
+        Format.Message<ReplicaRequest>("XO", Write, ReadOrder),
         Format.Message<ShardReport>("XR", Write, ReadReport),
     ];
 
-    private static void Write(WireWriter to, ShardOrder order)
+    private static void Write(WireWriter to, ReplicaRequest order)
     {
         to.Text(1, order.ClusterId);
         to.Text(2, order.Group);
@@ -20,7 +20,7 @@ internal static class ShardCodec
         to.Number(7, order.BackupLevel);
     }
 
-    private static ShardOrder ReadOrder(WireReader from)
+    private static ReplicaRequest ReadOrder(WireReader from)
     {
         var (clusterId, group, step, restore) = ("", "", ShardStep.Check, 0L);
         NodeId? member = null;
@@ -40,7 +40,7 @@ internal static class ShardCodec
             }
         }
 
-        return new ShardOrder(
+        return new ReplicaRequest(
             clusterId, group, member ?? throw new WireException("the member's name is missing"),
             Enum.IsDefined(step) ? step : throw new WireException($"this version does not know the step {step}"),
             restore)

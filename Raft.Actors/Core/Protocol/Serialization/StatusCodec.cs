@@ -35,8 +35,8 @@ internal static class StatusCodec
         to.Number(32, status.AreLeasesFull ? 1 : 0);
         to.Number(33, status.Commands);
         to.Number(34, status.CommandMicroseconds);
-        to.Number(40, (long)status.Hindrances);
-        to.Text(41, status.Doubt ?? "");
+        to.Number(40, (long)status.Blockers);
+        to.Text(41, status.Veto ?? "");
         foreach (var symptom in status.Symptoms)
             SymptomCodec.Write(to, 42, symptom);
         to.Text(43, status.ListedAddress ?? "");
@@ -57,10 +57,10 @@ internal static class StatusCodec
         FoundingFacts? founding = null;
         BackupReport? backups = null;
         ClusterConfiguration? referral = null;
-        var hindrances = Hindrances.None;
+        var blockers = Blockers.None;
         bool awaitsRepair = false, isCutOff = false, areMembersCommitted = false, isMemoryFull = false;
         var areLeasesFull = false;
-        string? history = null, doubt = null, listedAddress = null;
+        string? history = null, veto = null, listedAddress = null;
         List<Symptom> symptoms = [];
         List<NodeId>? otherHistories = null;
         List<PeerStatus> peers = [];
@@ -89,8 +89,8 @@ internal static class StatusCodec
                 case HashCodec.Field: divergence = HashCodec.ReadDivergence(from.Message()); break;
                 case BackupReportCodec.Field: backups = BackupReportCodec.Read(from.Message()); break;
                 case 30: isCutOff = from.Flag(); break;
-                case 40: hindrances = (Hindrances)from.SmallNumber(); break;
-                case 41: doubt = from.Text(); break;
+                case 40: blockers = (Blockers)from.SmallNumber(); break;
+                case 41: veto = from.Text(); break;
                 case FoundingCodec.StatusField: founding = FoundingCodec.ReadFacts(from.Message()); break;
                 case 42: SymptomCodec.ReadInto(symptoms, from.Message()); break;
                 case 43: listedAddress = from.Text(); break;
@@ -124,8 +124,8 @@ internal static class StatusCodec
             Backups = backups,
             AwaitsRepair = awaitsRepair,
             IsCutOff = isCutOff,
-            Hindrances = hindrances,
-            Doubt = doubt,
+            Blockers = blockers,
+            Veto = veto,
             Founding = founding,
             Symptoms = symptoms,
             ListedAddress = listedAddress,

@@ -20,8 +20,8 @@ internal sealed class PlacementHost(
 
     private readonly SetRecord _record = new(settings, stored, random);
     private readonly HostWatch _watch = new(settings);
-    private readonly Lasting<(int Shard, NodeId Member)> _silentMembers = new();
-    private readonly Lasting<int> _leftOver = new(), _unserved = new();
+    private readonly Debouncer<(int Shard, NodeId Member)> _silentMembers = new();
+    private readonly Debouncer<int> _leftOver = new(), _unserved = new();
     private readonly StartGate _gate = new(settings.Shards, stored is { AwaitsRebuild: true });
     private PlacementStored? _saved = stored;
     private long _sequence;
@@ -90,8 +90,9 @@ internal sealed class PlacementHost(
         var mayChange = _record.IsPlaced && blocked is null;
         var plan = mayChange ? PlacementPlan.Of(set) : PlacementPlan.None(set);
         var problems = new PlacementProblems(set, plan, blocked);
-        var sights = SightsOf(set, own);
-        var down = _unserved.Keep(set.Shards.Where(one => sights[one.Index] is { IsSetFounded: true, IsServed: false })
+        var locations = LocationsOf(set, own);
+        var down =
+            _unserved.Keep(set.Shards.Where(one => locations[one.Index] is { IsSetFounded: true, IsServed: false })
             .Select(one => one.Index), now, settings.ReportLife);
         var notRebuilt = set.IsFounded ? _gate.Awaited(set, own) : [];
         _record.AwaitsRebuild = _gate.AwaitsRebuild;
@@ -99,7 +100,7 @@ internal sealed class PlacementHost(
         {
             Receivers = ReceiversOf(set, own),
             Unsaved = _record.IsPlaced && !ReferenceEquals(_saved, _record.Current) ? _record.Current : null,
-            Sights = sights,
+            Locations = locations,
             Symptoms = [.. set.Shards.Select(SymptomsOf)],
             Summary = problems.Summary(),
             State = problems.State(),
@@ -114,7 +115,7 @@ internal sealed class PlacementHost(
         static int Index(ShardView shard) => shard.Index;
         bool IsOwnToGive(PlacementStep step) => !step.IsQueued && set.Shards[step.Shard].Leader == settings.Node;
         Symptom[] SymptomsOf(ShardView one) =>
-            problems.Of(one, sights[one.Index].IsElsewhere, down.Contains(one.Index));
+            problems.Of(one, locations[one.Index].IsElsewhere, down.Contains(one.Index));
     }
 
     private static IEnumerable<ShardView> Own(SetView set, HostFacts own, params NodeStage[] stages) =>
@@ -190,7 +191,7 @@ internal sealed class PlacementHost(
     {
         var ordered = set.Shards
             .Where(shard => own.Replicas[shard.Index] is { IsBlank: true, Facts: { } facts }
-                && facts.Status.Serving.Has(Hindrances.BeingFounded) && HistoryRules.WhyNotNew(set, shard) is null)
+                && facts.Status.Serving.Has(Blockers.BeingFounded) && HistoryRules.WhyNotNew(set, shard) is null)
             .ToList();
         foreach (var entry in ordered.Select(shard => shard.Entry).Where(entry => entry is { History: not 0 }))
             _record.Merge(HistoryRules.GivenUp(entry!));
@@ -208,8 +209,8 @@ internal sealed class PlacementHost(
     {
         var own = set.Self.Entry;
         if (set.Hosts.FirstOrDefault(host => host.Report?.Heard.Contains(own.Node) == true && host.Report.Hosts.Any(
-            one => one.Node == own.Node && one.Address != own.Address && one.Disk != own.Disk)) is { } witness)
-            return $"{witness.Node} knows another process as {own.Node}. Give each host its own raft.node";
+            one => one.Node == own.Node && one.Address != own.Address && one.Disk != own.Disk)) is { } digest)
+            return $"{digest.Node} knows another process as {own.Node}. Give each host its own raft.node";
         // A host that is being drained still plans for the shards that it leads.
         var counted = set.Hosts
             .Where(host => !host.IsGone && (!host.IsRemoved || set.HeldBy(host.Node).Any())).ToList();
@@ -224,12 +225,12 @@ internal sealed class PlacementHost(
             : null;
     }
 
-    private ShardSight[] SightsOf(SetView set, HostFacts own)
+    private ShardLocation[] LocationsOf(SetView set, HostFacts own)
     {
         var isFounded = set.IsFounded;
         List<HostEntry> hosts =
             [.. set.Hosts.Where(host => !host.IsGone && host.Entry.Version > 0).Select(host => host.Entry)];
-        return [.. set.Shards.Select(shard => new ShardSight(
+        return [.. set.Shards.Select(shard => new ShardLocation(
             shard.Entry, isFounded, isFounded && !Votes(shard, own.Replicas[shard.Index]), shard.IsServed, hosts))];
     }
 

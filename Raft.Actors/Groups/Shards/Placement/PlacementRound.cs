@@ -16,7 +16,7 @@ internal sealed record PlacementRound(SetView View, PlacementPlan Plan, HostRepo
     public required PlacementStored? Unsaved { get; init; }
 
     /// <summary>For each shard, what its node and its clients have to know.</summary>
-    public required IReadOnlyList<ShardSight> Sights { get; init; }
+    public required IReadOnlyList<ShardLocation> Locations { get; init; }
 
     /// <summary>For each shard, what is wrong with it.</summary>
     public required IReadOnlyList<Symptom[]> Symptoms { get; init; }

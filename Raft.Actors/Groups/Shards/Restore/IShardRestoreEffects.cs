@@ -28,10 +28,10 @@ internal interface IShardRestoreEffects
     void Warn(string sentence);
 
     /// <summary>Sends an order to another host. Returns its report, or null if none comes within the limit.</summary>
-    Task<ShardReport?> Send(Member host, ShardOrder order, TimeSpan limit);
+    Task<ShardReport?> Send(Member host, ReplicaRequest order, TimeSpan limit);
 
     /// <summary>Gives an order to this host: see <see cref="ReplicaSteps.Serve"/>.</summary>
-    Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null);
+    Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first = null);
 
     /// <summary>Gives up a host of a placed set until it runs again. Returns why that has failed, or null.</summary>
     Task<string?> GiveUp(NodeId host, TimeSpan limit);

@@ -59,7 +59,7 @@ internal sealed class ReplicaSteps
     /// <param name="order">The order.</param>
     /// <param name="replica">The replica.</param>
     /// <param name="first">What to do before the step, if this restore may still change the replica; or null.</param>
-    public async Task<ShardReport> Serve(ShardOrder order, IShardReplica replica, Func<Task>? first)
+    public async Task<ShardReport> Serve(ReplicaRequest order, IShardReplica replica, Func<Task>? first)
     {
         try
         {
@@ -123,14 +123,14 @@ internal sealed class ReplicaSteps
     }
 
     /// <summary>A check does not make the host busy, because a step of a running restore would fail then.</summary>
-    private ShardReport Check(ShardOrder order, IShardReplica replica)
+    private ShardReport Check(ReplicaRequest order, IShardReplica replica)
     {
         if (Volatile.Read(ref _isBusy))
             return ShardReport.Busy;
         return replica.WhyUnfit(order.BackupLevel) is { } why ? ShardReport.Failed(why) : replica.Report();
     }
 
-    private async Task<ShardReport> Change(ShardOrder order, IShardReplica replica, Func<Task>? first)
+    private async Task<ShardReport> Change(ReplicaRequest order, IShardReplica replica, Func<Task>? first)
     {
         if (Interlocked.Exchange(ref _isBusy, true))
             return ShardReport.Busy;

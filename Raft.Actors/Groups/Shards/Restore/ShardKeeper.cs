@@ -30,7 +30,7 @@ internal sealed class ShardKeeper
     }
 
     /// <inheritdoc cref="ReplicaSteps.Serve"/>
-    public async Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null)
+    public async Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first = null)
     {
         if (_latest(order.Group) is not { Recipe: not null } shard || shard.Settings.Node != order.To
             || shard.Settings.ClusterId != order.ClusterId)
@@ -66,7 +66,7 @@ internal sealed class ShardKeeper
         protected override void OnReceive(object message)
         {
             var sender = Sender;
-            if (message is ShardOrder order)
+            if (message is ReplicaRequest order)
                 Task.Run(() => keeper.Serve(order)).PipeTo(sender, Self);
             else
                 Unhandled(message);

@@ -68,7 +68,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         if (shard.Link.Members is null && !IsStopped && !shard.IsHeldByPlacement)
             return "it is still reading its disk, so try again when it has started";
         ReplicaCopy.CheckSpace(folder, _id);
-        return backupLevel == ShardOrder.NoBackup ? null : WhyCannotOpen(MachineOf(shard), backupLevel);
+        return backupLevel == ReplicaRequest.NoBackup ? null : WhyCannotOpen(MachineOf(shard), backupLevel);
     }
 
     public async Task Stop(TimeSpan limit)

@@ -199,7 +199,7 @@ internal sealed class ShardRestoreDriver(
                 + "until you repeat it");
     }
 
-    private ShardOrder OrderFor(NodeId member, ShardStep step) =>
+    private ReplicaRequest OrderFor(NodeId member, ShardStep step) =>
         new(disk.ClusterId, shard.Group, member, step, disk.Incarnation)
         {
             Members = _addresses,

@@ -11,7 +11,7 @@ namespace Raft.Actors.Offline;
 internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : IShardRestoreEffects
 {
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
-    private readonly ShardOrders _orders = new(shard);
+    private readonly ReplicaRequests _orders = new(shard);
 
     public TimeSpan Now => shard.Time.GetElapsedTime(0);
 
@@ -31,7 +31,8 @@ internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : ISha
 
     public void Warn(string sentence) => shard.System.Log.Warning("{0}", sentence);
 
-    public Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null) => _groups.Keeper.Serve(order, first);
+    public Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first = null) =>
+        _groups.Keeper.Serve(order, first);
 
     public async Task<string?> GiveUp(NodeId host, TimeSpan limit)
     {
@@ -57,5 +58,6 @@ internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : ISha
     public async Task<bool> Change(Func<ClusterConfiguration, ChangeMembership?> change, TimeSpan limit) =>
         await shard.Client.Members.Change(change, limit).ConfigureAwait(false) is (CommandAnswer.Committed, _);
 
-    public Task<ShardReport?> Send(Member host, ShardOrder order, TimeSpan limit) => _orders.Send(host, order, limit);
+    public Task<ShardReport?> Send(Member host, ReplicaRequest order, TimeSpan limit) =>
+        _orders.Send(host, order, limit);
 }

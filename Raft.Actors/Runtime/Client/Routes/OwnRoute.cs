@@ -7,11 +7,11 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
 
-/// <summary>Through the node of this process, or on a <see cref="Detour"/> while that cannot serve.</summary>
+/// <summary>Through the node of this process, or on a <see cref="FailoverRoute"/> while that cannot serve.</summary>
 internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorContext actor, ITimerScheduler timers)
     : GatewayRoute(1, setup, actor, timers)
 {
-    private readonly Detour _detour = new(own, actor.Self, Transport.Of(actor.System));
+    private readonly FailoverRoute _failover = new(own, actor.Self, Transport.Of(actor.System));
     private NodeId? _reported;
     private bool _isLookDue;
     private bool _mayLeave;                     // whether an open request may go to another member
@@ -22,7 +22,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     {
         _mayLeave |= submit.MayLeave;
         Look(now, isNeeded: true);
-        if (Setup.EndOf(_detour.Own, submit.MayLeave) is { } reason)
+        if (Setup.EndOf(_failover.Own, submit.MayLeave) is { } reason)
             submit.Complete(PendingCall.NotSent(submit.Request, reason));
         else
             base.Accept(submit, now);
@@ -41,9 +41,9 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
                 _mayLeave &= Calls.Count > 0;
                 Look(now);
                 break;
-            case NodeStatus status: Continue(_detour.History, _detour.Heard(status), now); break;
-            case DisassociatedEvent gone when _detour.ConnectionLost(gone.RemoteAddress): Calls.NodeChanged(now); break;
-            case Terminated ended when ended.ActorRef.Equals(_detour.Own?.Actor): EndCallsOf(_detour.Own); break;
+            case NodeStatus status: Continue(_failover.History, _failover.Heard(status), now); break;
+            case DisassociatedEvent gone when _failover.ConnectionLost(gone.RemoteAddress): Calls.NodeChanged(now); break;
+            case Terminated ended when ended.ActorRef.Equals(_failover.Own?.Actor): EndCallsOf(_failover.Own); break;
             default: return message is Terminated or DisassociatedEvent;
         }
 
@@ -53,7 +53,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     public override void Send(int node, ClientCall call)
     {
         // A request for which there is no refusal to try again after waits for a node, as if it were lost.
-        if (_detour.Send(call, MayLeave(Calls[call.Call])) is not { } refusal || refusal is NoAnswer)
+        if (_failover.Send(call, MayLeave(Calls[call.Call])) is not { } refusal || refusal is NoAnswer)
             return;
         Calls.NodeIsOut(Calls[call.Call], refusal);
         Actor.Self.Tell(new ClientReturn(call.Call, refusal), Actor.Self);
@@ -65,32 +65,32 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     /// <summary>Follows the node of this process, and goes on doing so while open requests depend on it.</summary>
     private void Look(TimeSpan now, bool isNeeded = false)
     {
-        var (former, history) = (_detour.Own, _detour.History);
-        var isRestarted = _detour.FollowRestart();
+        var (former, history) = (_failover.Own, _failover.History);
+        var isRestarted = _failover.FollowRestart();
         if (isRestarted)
         {
             EndCallsOf(former);
-            Actor.Watch(_detour.Own!.Actor);
-            history = _detour.History;
+            Actor.Watch(_failover.Own!.Actor);
+            history = _failover.History;
         }
 
-        Continue(history, _detour.Look(now, _mayLeave) || isRestarted, now);
-        if (_isLookDue || !(isNeeded || Calls.Count > 0) || !(_mayLeave || _detour.IsUnproven))
+        Continue(history, _failover.Look(now, _mayLeave) || isRestarted, now);
+        if (_isLookDue || !(isNeeded || Calls.Count > 0) || !(_mayLeave || _failover.IsUnproven))
             return;
-        Timers.StartSingleTimer(nameof(LookDue), new LookDue(), Detour.Interval);
+        Timers.StartSingleTimer(nameof(LookDue), new LookDue(), FailoverRoute.Interval);
         _isLookDue = true;
     }
 
     /// <summary>Carries out a decision of the detour, which had <paramref name="history"/> before it.</summary>
     private void Continue(long history, bool hasChanged, TimeSpan now)
     {
-        CheckHistory(history, _detour.History, call => call.Request is ClientCommand { Session: not 0 });
+        CheckHistory(history, _failover.History, call => call.Request is ClientCommand { Session: not 0 });
         if (hasChanged)
             Calls.NodeChanged(now);
-        if (_detour.Member is { } member && member != _reported)
+        if (_failover.Member is { } member && member != _reported)
             Actor.GetLogger().Info(
                 "This process's node of group {0} cannot serve, so its requests go to {1}", Setup.Group, member);
-        _reported = _detour.Member;
+        _reported = _failover.Member;
     }
 
     /// <summary>Answers the requests that depend on a node that has stopped, and gives up the session.</summary>

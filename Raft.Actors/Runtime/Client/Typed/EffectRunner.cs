@@ -25,11 +25,11 @@ internal sealed class EffectRunner(
     private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
     private readonly EffectAttempts _attempts = attempts;
     private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1, attempts);
-    private readonly AgendaMetrics _metrics = new(group, node);
+    private readonly PendingWorkMetrics _metrics = new(group, node);
     private readonly CancellationTokenSource _deposed = new();
     private readonly HashSet<EffectId> _givenUp = [];       // during an attempt that has not ended yet
     private readonly long _begun = client.Time.GetTimestamp();
-    private Agenda _agenda = Agenda.Empty;
+    private PendingWork _pendingWork = PendingWork.Empty;
     private long _wakeMs = long.MaxValue;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -37,7 +37,7 @@ internal sealed class EffectRunner(
     private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
 
     private Symptom? Problem =>
-        isHeld && _agenda.Effects.Count is > 0 and var held
+        isHeld && _pendingWork.Effects.Count is > 0 and var held
             ? new(ProblemCode.EffectsHeld, null, $"{Effects(held)} held, because raft.hold-effects is on.")
         : _effects.Problem is { } one
             ? new(ProblemCode.EffectsFailing, null, $"{Effects(_effects.Failing)} failing.") { Detail = one }
@@ -60,7 +60,7 @@ internal sealed class EffectRunner(
     {
         switch (message)
         {
-            case AgendaChanged now: _agenda = now.Agenda; break;
+            case PendingWorkChanged now: _pendingWork = now.PendingWork; break;
             case Attempted attempted: End(attempted); break;
             case EndPause order: Obey(order.Effect); break;
             case Wake: _wakeMs = long.MaxValue; break;
@@ -72,9 +72,9 @@ internal sealed class EffectRunner(
 
     private void Advance(long nowMs)
     {
-        foreach (var attempt in _effects.Take(isHeld ? Agenda.Empty : _agenda, nowMs))
+        foreach (var attempt in _effects.Take(isHeld ? PendingWork.Empty : _pendingWork, nowMs))
             _ = Run(attempt, Self);
-        _metrics.Show(_agenda.TimerCount, _agenda.Effects.Count, _effects.Failing);
+        _metrics.Show(_pendingWork.TimerCount, _pendingWork.Effects.Count, _effects.Failing);
         client.Link!.Health.Effects = Problem;
         if (_effects.DueMs >= _wakeMs)
             return;
@@ -85,16 +85,17 @@ internal sealed class EffectRunner(
     private void Obey(EffectId ordered)
     {
         _effects.EndPause(ordered);
-        if (!_agenda.Has(ordered) && _attempts.IsRunning(ordered))
+        if (!_pendingWork.Has(ordered) && _attempts.IsRunning(ordered))
             _givenUp.Add(ordered);
     }
 
     private void End(Attempted done)
     {
         var effect = done.Attempt.Effect;
-        // A result that has found no room leaves its effect in the agenda. An operator can give one up during its run.
+        // A result that has found no room leaves its effect in the pending work. An operator can give one up during its
+        // run.
         var hasEnded = done.Outcome is CommandAnswer.Committed
-            || (done.Outcome is CommandAnswer.Failed or null && !_agenda.Has(effect.Id));
+            || (done.Outcome is CommandAnswer.Failed or null && !_pendingWork.Has(effect.Id));
         var problem = hasEnded ? null
             : $"Attempt {done.Attempt.Number} of the effect {NameOf(effect)} has failed: "
                 + (done.Cause is { } cause ? TextOf(cause) : $"its result is not applied: {done.Outcome}");

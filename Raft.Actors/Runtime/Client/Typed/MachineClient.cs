@@ -112,7 +112,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             yield break;
         using var reader = feed.Open(Machine);
         // A replica that has moved gets no more entries, and may run for long before it is erased.
-        using var watch = link.Sight is not null
+        using var watch = link.Location is not null
             ? client.Time.CreateTimer(_ => reader.EndIf(HasMoved()), null, MoveCheck, MoveCheck)
             : null;
         while (await reader.Next<TState>(cancel).ConfigureAwait(false) is { } change)
@@ -123,7 +123,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             await Task.Delay(LateFeedLife, client.Time, cancel).ConfigureAwait(false);
 
         // A host learns only in its next round that its new leader is the shard's.
-        bool HasMoved() => link.Sight?.Invoke().IsElsewhere == true && !link.Role.IsLeader;
+        bool HasMoved() => link.Location?.Invoke().IsElsewhere == true && !link.Role.IsLeader;
     }
 
     private static InvalidOperationException Moved(string shard) =>

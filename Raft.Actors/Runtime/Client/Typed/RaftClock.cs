@@ -31,10 +31,10 @@ public static class RaftClock
         var mostMs = 0L;
         foreach (var group in await own.Groups(cancel).ConfigureAwait(false))
         {
-            var order = group.Execute(MachineOrders.ResetTime("the application"), own.Timeout, cancel);
+            var order = group.Execute(AdminRequests.ResetTime("the application"), own.Timeout, cancel);
             mostMs = await order.ConfigureAwait(false) switch
             {
-                CommandAnswer.Committed done => Math.Max(mostMs, MachineOrders.AmountIn(done)),
+                CommandAnswer.Committed done => Math.Max(mostMs, AdminRequests.AmountIn(done)),
                 CommandAnswer.Failed failed => throw new CommandFailedException(failed.Reason),
                 var other => throw new RaftRequestException(other),
             };

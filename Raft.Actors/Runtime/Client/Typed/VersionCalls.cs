@@ -41,7 +41,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
     public async Task Activate(int version, bool onlyRehearses, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationOrder.MaxVersion);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationRequest.MaxVersion);
         var all = (await groups(cancel).ConfigureAwait(false)).ToList();
         var limit = Driver.Activation.TimeLimit + MachineClient.DefaultTimeout;
         // One group rehearses as a part of its activation. Among several, a failure must not come after a success.
@@ -50,7 +50,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         {
             // Without a leader, the call ends after the usual time and not after that of a conversion.
             await VersionsOf(group, timeout, cancel).ConfigureAwait(false);
-            var order = new ActivationOrder(version, isRehearsal);
+            var order = new ActivationRequest(version, isRehearsal);
             switch (await group.Execute(order.Write(), limit, cancel).ConfigureAwait(false))
             {
                 case CommandAnswer.Committed: break;

@@ -45,7 +45,7 @@ internal sealed class Bundles : IExtension
     /// <summary>Learns from a peer's message whether its host reads bundles.</summary>
     public void Heard(IActorRef peer, PeerEnvelope envelope)
     {
-        if (!_load.Crowd.IsMany || !peer.IsRemote())
+        if (!_load.LoadScaling.IsMany || !peer.IsRemote())
             return;
         var host = peer.Path.Address;
         if (envelope.LibraryLevel < FeatureLevel.Bundles)
@@ -81,7 +81,8 @@ internal sealed class Bundles : IExtension
     }
 
     private IActorRef? ReaderFor(IActorRef to, object message) =>
-        _load.Crowd.IsMany && Fits(message) && _readers.TryGetValue(to.Path.Address, out var reader) ? reader : null;
+        _load.LoadScaling.IsMany && Fits(message)
+            && _readers.TryGetValue(to.Path.Address, out var reader) ? reader : null;
 
     /// <summary>
     /// Large messages go in bundles too, or they would overtake the small ones. The settings leave room for that in a

@@ -37,7 +37,7 @@ public sealed class RaftBootstrapSpecs : IDisposable
     {
         var (first, last) = (_cluster.Nodes[0], _cluster.Nodes[2]);
         var order = _cluster.Start(() => RaftBootstrap.Run(RaftGroups.Get(first.System)));
-        _cluster.AdvanceUntil(() => first.Group().Link.Serving.Has(Actors.Protocol.Hindrances.BeingFounded));
+        _cluster.AdvanceUntil(() => first.Group().Link.Serving.Has(Actors.Protocol.Blockers.BeingFounded));
 
         _cluster.Crash(last);
 

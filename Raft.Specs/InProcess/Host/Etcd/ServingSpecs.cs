@@ -92,7 +92,7 @@ public sealed class ServingSpecs
         using var watch = await OpenWatch(node, null);
         await Next(watch.ResponseStream);
 
-        node.Node.Operations.Reported = Actors.Protocol.Hindrances.Removed;
+        node.Node.Operations.Reported = Actors.Protocol.Blockers.Removed;
 
         Assert.Equal((StatusCode.Unavailable, Removed), await End(watch.ResponseStream));
         Assert.Equal((StatusCode.Unavailable, Removed), await Refusal(waiting));

@@ -36,17 +36,17 @@ public sealed class SnapshotSpecs
     [Fact]
     public async Task Without_a_leader_only_a_node_that_has_applied_its_log_writes_one()
     {
-        var refusal = await Assert.ThrowsAsync<RpcException>(() => Save(Hindrances.NoLeader | Hindrances.NotReplayed));
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => Save(Blockers.NoLeader | Blockers.NotReplayed));
 
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);        // etcdctl does not retry this one
-        Assert.NotEmpty(await Save(Hindrances.NoLeader));
+        Assert.NotEmpty(await Save(Blockers.NoLeader));
     }
 
-    private static async Task<byte[]> Save(Hindrances? hindrances = null)
+    private static async Task<byte[]> Save(Blockers? blockers = null)
     {
         await using var node = await Start();
-        if (hindrances is not null)
-            (node.Node.Operations.Reported, node.Node.Operations.Behind) = (hindrances, "there is no leader");
+        if (blockers is not null)
+            (node.Node.Operations.Reported, node.Node.Operations.Behind) = (blockers, "there is no leader");
         var members = Given.Voters(3);
         node.Node.Operations.Image = new LedgerSnapshot(
             new NodeBootstrapped("c", Given.Me, 1, members), 3, null,

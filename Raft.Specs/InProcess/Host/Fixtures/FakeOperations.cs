@@ -34,14 +34,14 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public bool IsCutOff { get; set; }
 
-    public Hindrances? Reported { get; set; }
+    public Blockers? Reported { get; set; }
 
     public bool HasLostDisk { get; set; }
 
     Serving Raft.Host.Store.IRunningNode.Serving => new(
-        (IsCutOff ? Hindrances.NoLeaderForLong : 0) | (Reported ?? 0)
-        | (IsCutOff || status()?.Leader is null ? Hindrances.NoLeader : 0)
-        | (HasLostDisk ? Hindrances.OtherDisk : 0));
+        (IsCutOff ? Blockers.NoLeaderForLong : 0) | (Reported ?? 0)
+        | (IsCutOff || status()?.Leader is null ? Blockers.NoLeader : 0)
+        | (HasLostDisk ? Blockers.OtherDisk : 0));
 
     public string? Autopilot { get; set; }
 
@@ -59,7 +59,7 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
         if (Failure is { } failure)
             throw failure;
         await Task.Delay(Delay, cancel);
-        return Reported is { } given ? status()! with { Hindrances = given } : status();
+        return Reported is { } given ? status()! with { Blockers = given } : status();
     }
 
     /// <summary>How often the node caught up.</summary>

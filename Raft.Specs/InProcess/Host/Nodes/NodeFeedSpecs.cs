@@ -128,7 +128,7 @@ public sealed class NodeFeedSpecs : IDisposable
         Assert.False(other.Drops("node-3"));
     }
 
-    private static NodePicture Picture(long term, params PeerMessage[] sent) => new()
+    private static TurnRecord Picture(long term, params PeerMessage[] sent) => new()
     {
         Node = new NodeId("node-1"),
         At = TimeSpan.Zero,

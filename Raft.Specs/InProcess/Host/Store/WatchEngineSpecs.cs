@@ -275,9 +275,9 @@ public sealed class WatchEngineSpecs : IDisposable
         return group;
     }
 
-    private List<WatchNews> Read(WatchGroup group)
+    private List<WatchUpdate> Read(WatchGroup group)
     {
-        var all = new List<WatchNews>();
+        var all = new List<WatchUpdate>();
         for (var steps = 0; group.Due.Count > 0; steps++)
         {
             Assert.True(steps < 10_000, "the stream never ends");

@@ -157,14 +157,14 @@ public sealed class HostedShardsSpecs : IDisposable
     }
 
     [Theory]
-    [InlineData((int)Hindrances.NoLeader, 59, true)]
-    [InlineData((int)Hindrances.NoLeader, 61, false)]
-    [InlineData((int)(Hindrances.NotReplayed | Hindrances.Behind), 3600, true)]
-    [InlineData((int)(Hindrances.OtherDisk | Hindrances.Behind), 61, false)]
-    [InlineData((int)Hindrances.Repairing, 0, false)]
+    [InlineData((int)Blockers.NoLeader, 59, true)]
+    [InlineData((int)Blockers.NoLeader, 61, false)]
+    [InlineData((int)(Blockers.NotReplayed | Blockers.Behind), 3600, true)]
+    [InlineData((int)(Blockers.OtherDisk | Blockers.Behind), 61, false)]
+    [InlineData((int)Blockers.Repairing, 0, false)]
     public void It_waits_for_a_shard_that_gets_data_and_only_for_a_minute_for_others(
-        int hindrances, int seconds, bool waits) =>
-        Assert.Equal(waits, ShardsHealth.IsCatchingUp(new((Hindrances)hindrances), TimeSpan.FromSeconds(seconds)));
+        int blockers, int seconds, bool waits) =>
+        Assert.Equal(waits, ShardsHealth.IsCatchingUp(new((Blockers)blockers), TimeSpan.FromSeconds(seconds)));
 
     [Fact]
     public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (bank, account) =>

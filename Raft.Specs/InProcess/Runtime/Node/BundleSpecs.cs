@@ -15,9 +15,9 @@ public sealed class BundleSpecs
     private static readonly PeerEnvelope Heartbeat = new("raft", new("h0"), 1, new("h1"), new TimeoutNow(1));
 
     [Theory]
-    [InlineData(Crowd.Many, FeatureLevel.Bundles, true)]
-    [InlineData(Crowd.Many - 1, FeatureLevel.Bundles, false)]
-    [InlineData(Crowd.Many, FeatureLevel.Bundles - 1, false)]
+    [InlineData(LoadScaling.Many, FeatureLevel.Bundles, true)]
+    [InlineData(LoadScaling.Many - 1, FeatureLevel.Bundles, false)]
+    [InlineData(LoadScaling.Many, FeatureLevel.Bundles - 1, false)]
     public async Task Only_many_groups_send_bundles_and_only_to_a_host_whose_last_message_shows_that_it_reads_them(
         int groups, int level, bool isBundled)
     {
@@ -36,7 +36,7 @@ public sealed class BundleSpecs
     {
         await using var hosts = new GroupHosts(others: 1);
         using var inbox = Inbox.Create(hosts.Systems[1]);
-        var (bundles, peer) = await Connect(hosts, inbox, Crowd.Many);
+        var (bundles, peer) = await Connect(hosts, inbox, LoadScaling.Many);
         var groups = Enumerable.Range(1, 100).Select(number => $"bank-{number}").ToList();
         var caller = ((ExtendedActorSystem)hosts.Systems[0]).Guardian;
 
@@ -82,27 +82,27 @@ public sealed class BundleSpecs
         foreach (var shard in shards.SelectMany(all => all.Take(3)))
             Assert.Equal(7, await Read(shard.Client));
 
-        IReadOnlyList<RaftGroup> Start(int host) => hosts[host].StartShards("bank", Crowd.Many, Ballast.Create);
+        IReadOnlyList<RaftGroup> Start(int host) => hosts[host].StartShards("bank", LoadScaling.Many, Ballast.Create);
     }
 
     [Fact]
     public void The_estimate_of_the_load_rises_with_many_long_waits_and_falls_within_seconds()
     {
         var now = TimeSpan.Zero;
-        var load = Join(new HostLoad(() => now), Crowd.Many);
+        var load = Join(new HostLoad(() => now), LoadScaling.Many);
 
         load.Waited(TimeSpan.FromHours(1));
-        Assert.InRange(load.Crowd.Lag.TotalSeconds, 0.1, 0.4);
+        Assert.InRange(load.LoadScaling.Lag.TotalSeconds, 0.1, 0.4);
         for (var i = 0; i < 100; i++)
         {
             load.Waited(TimeSpan.FromSeconds(2));
             load.Waited(TimeSpan.Zero);
         }
 
-        Assert.InRange(load.Crowd.Lag.TotalSeconds, 1.9, 2);
+        Assert.InRange(load.LoadScaling.Lag.TotalSeconds, 1.9, 2);
         for (; now < TimeSpan.FromSeconds(15); now += TimeSpan.FromMilliseconds(10))
             load.Waited(TimeSpan.Zero);
-        Assert.InRange(load.Crowd.Lag.TotalSeconds, 0, 0.02);
+        Assert.InRange(load.LoadScaling.Lag.TotalSeconds, 0, 0.02);
     }
 
     private static HostLoad Join(HostLoad load, int groups)

@@ -36,10 +36,10 @@ public sealed class GuardianSpecs : NodeSpecs
         using var cluster = Cluster(1);
         var node = cluster.ElectNode();
 
-        node.Group.Node.Tell(new StrangersSeen([new("n7")]), ActorRefs.NoSender);
+        node.Group.Node.Tell(new ForeignNodesSeen([new("n7")]), ActorRefs.NoSender);
         cluster.Run(Second);
 
-        Assert.True(node.Status()!.Serving.Has(Hindrances.Outnumbered));
+        Assert.True(node.Status()!.Serving.Has(Blockers.Outnumbered));
     }
 
     [Fact]

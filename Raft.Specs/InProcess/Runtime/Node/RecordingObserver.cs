@@ -6,11 +6,11 @@ namespace Raft.Specs.Library.Node;
 /// <summary>An observer that stores each picture of a node while it is watched.</summary>
 internal sealed class RecordingObserver : INodeObserver
 {
-    private readonly List<NodePicture> _pictures = [];
+    private readonly List<TurnRecord> _pictures = [];
 
     public bool IsWatched { get; set; }
 
-    public IReadOnlyList<NodePicture> Pictures => _pictures;
+    public IReadOnlyList<TurnRecord> Pictures => _pictures;
 
-    public void TurnEnded(NodePicture picture) => _pictures.Add(picture);
+    public void TurnEnded(TurnRecord picture) => _pictures.Add(picture);
 }

@@ -62,7 +62,7 @@ public sealed class DiscardedStateSpecs : IAsyncLifetime, IDisposable
 
         _node.Rows("DELETE FROM snapshot", _node.Snapshots);
 
-        Assert.Equal(last, Standing.Of(images.LoadMark()).OutvotedAt);
+        Assert.Equal(last, StateTrust.Of(images.LoadMark()).OutvotedAt);
     }
 
     private async Task Discard(string last, string reason, string aside)

@@ -35,7 +35,7 @@ public sealed class FolderSpecs : IAsyncLifetime
 
         _node.Name = "n2";
         _node.Start();
-        var problem = await Doubt();
+        var problem = await Veto();
         await _node.Stop();
         _node.Start("ignore-other-data = on");
         await _node.Set("y", "2");
@@ -70,7 +70,7 @@ public sealed class FolderSpecs : IAsyncLifetime
         await Assert.ThrowsAsync<IOException>(() => _node.Restore(broken));
 
         _node.Start();
-        var problem = await Doubt();
+        var problem = await Veto();
         await _node.Stop();
         await _node.Restore(backup);
 
@@ -128,13 +128,13 @@ public sealed class FolderSpecs : IAsyncLifetime
         var folder = CopyTo(stored);
 
         // The shards of a set all look at once.
-        var doubts = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(Doubt)));
+        var doubts = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(Veto)));
         using var running = FileLock.Take(Path.Combine(folder, "journal.db.lock"));
 
-        Assert.All(doubts, doubt => Assert.Equal(finding, doubt?[..(finding?.Length ?? 0)]));
-        Assert.Null(Doubt());
+        Assert.All(doubts, veto => Assert.Equal(finding, veto?[..(finding?.Length ?? 0)]));
+        Assert.Null(Veto());
 
-        string? Doubt() => FolderDoubt.Of(
+        string? Veto() => EmptyNodeCheck.Of(
             "disk", new("n1"), StoredNodes.In(Path.Combine(_folder, used)).ListAround("disk", new("n1")));
     }
 
@@ -245,7 +245,7 @@ public sealed class FolderSpecs : IAsyncLifetime
     }
 
     /// <summary>The problem of the running node, which must not lead even when it is told to.</summary>
-    private async Task<string?> Doubt()
+    private async Task<string?> Veto()
     {
         await _node.Group.Client.Status(DiskNode.MaxWait);
         _node.Group.Node.Tell(Actors.Consensus.CampaignNow.Instance, null);

@@ -40,8 +40,8 @@ public sealed class FailedWorkSpecs
         var index = IndexOf(cluster.Wait(cluster.WaitForLeader().Client().TrySend(new Diary.Post("a"))));
         cluster.Pass(1);
 
-        Assert.Equal(OrderOutcome.Running, EffectOrder.OutcomeOf(Order(cluster, EntryCause.Tick, index)));
-        Assert.Equal(OrderOutcome.Done, EffectOrder.OutcomeOf(Order(cluster, EntryCause.Effect, index)));
+        Assert.Equal(EffectRequestOutcome.Running, EffectRequest.OutcomeOf(Order(cluster, EntryCause.Tick, index)));
+        Assert.Equal(EffectRequestOutcome.Done, EffectRequest.OutcomeOf(Order(cluster, EntryCause.Effect, index)));
         cluster.Wait(cluster.Start(() => Task.FromResult(sent.TrySetResult())));
         cluster.Pass(1);
 

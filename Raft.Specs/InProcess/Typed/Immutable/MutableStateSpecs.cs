@@ -85,10 +85,10 @@ public sealed partial class MutableStateSpecs
     [InlineData(typeof(Private))]
     [InlineData(typeof(Extended))]
     [InlineData(typeof(ImmutableHashSet<string>))]
-    public void A_doubtful_type_has_a_warning(Type type) => Assert.NotEmpty(JsonFormat.Of(null).DoubtsAbout(type));
+    public void A_doubtful_type_has_a_warning(Type type) => Assert.NotEmpty(JsonFormat.Of(null).RisksOf(type));
 
     [Fact]
-    public void Usual_types_have_none() => Assert.Empty(JsonFormat.Of(null).DoubtsAbout(
+    public void Usual_types_have_none() => Assert.Empty(JsonFormat.Of(null).RisksOf(
         typeof(RandomValues.Everything), typeof(Dictionary<string, Account[]>), typeof(KeyValuePair<int, byte[]>)));
 
     [Fact]

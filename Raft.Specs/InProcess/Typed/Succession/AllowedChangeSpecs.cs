@@ -34,7 +34,7 @@ public sealed class AllowedChangeSpecs
                 Assert.IsType<Actors.Protocol.CommandAnswer.Committed>(
                     rollout.Cluster.Wait(node.Group().Client.Execute(bytes, TimeSpan.FromSeconds(30))));
                 rollout.Settle();
-                Assert.NotNull(node.ImagesOf("cafe").Mark!.Witness!.Sample);
+                Assert.NotNull(node.ImagesOf("cafe").Mark!.Digest!.Sample);
                 Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
 
                 rollout.Deploy(release, node);

@@ -86,7 +86,7 @@ public sealed class OperatorSpecs
 
         Assert.Contains("The backup has version 2", (await Run(shop, "restore", file, "--yes")).Error);
         var shard = RaftGroups.Get(shop[0].GetRequiredService<ActorSystem>()).Find("billing-2")!;
-        var later = new ShardOrder(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Check, 1);
+        var later = new ReplicaRequest(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Check, 1);
         var report = await RaftGroups.Get(shard.System).Keeper.Serve(later with { BackupLevel = 1004 });
         Assert.StartsWith("the backup is from a later release", report.Problem);
     }

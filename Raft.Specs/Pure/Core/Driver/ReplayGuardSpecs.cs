@@ -6,7 +6,7 @@ using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Driver;
 
-/// <summary>A replay must reproduce the node's witness, and a newer release must agree with an older one.</summary>
+/// <summary>A replay must reproduce the node's digest, and a newer release must agree with an older one.</summary>
 public sealed class ReplayGuardSpecs
 {
     private readonly Release _release = new();
@@ -70,7 +70,7 @@ public sealed class ReplayGuardSpecs
         _node.TakeImage();
 
         Assert.True(_cluster.RunUntil(() => _node.Replica.Snapshot?.Index == last, TimeSpan.FromSeconds(9)));
-        Assert.NotNull(_node.Disk.Mark!.Witness!.Difference);
+        Assert.NotNull(_node.Disk.Mark!.Digest!.Difference);
     }
 
     [Fact]
@@ -133,8 +133,8 @@ public sealed class ReplayGuardSpecs
         var header = new SnapshotHeader(3, 1, 0, ledger.Configuration, 0, 0);
         var own = new LedgerSnapshot(ledger.Bootstrap!, 1, null, header, [], default);
 
-        Assert.NotNull(ReplayCheck.WitnessIn(_node.Disk.Mark, ledger, own));
-        Assert.Null(ReplayCheck.WitnessIn(_node.Disk.Mark, ledger, own with { IsFromLeader = true }));
+        Assert.NotNull(ReplayCheck.DigestIn(_node.Disk.Mark, ledger, own));
+        Assert.Null(ReplayCheck.DigestIn(_node.Disk.Mark, ledger, own with { IsFromLeader = true }));
     }
 
     [Theory]
@@ -168,7 +168,7 @@ public sealed class ReplayGuardSpecs
     {
         _node.Crash();
         var mark = _node.Disk.Mark!;
-        _node.Disk.SaveMark(mark with { Witness = mark.Witness! with { Chain = 1 } });
+        _node.Disk.SaveMark(mark with { Digest = mark.Digest! with { Chain = 1 } });
         (_node.Observer, _cluster.ExpectsAlarms) = (null, false);
 
         Assert.Contains("The past has changed", Assert.Throws<CheckFailed>(() => Restart(10)).Message);

@@ -14,7 +14,7 @@ public class RoundTripSpecs
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom), typeof(BackupReport),
-        typeof(ReplayWitness), typeof(StateSample), typeof(ReplayDifference),
+        typeof(ReplayDigest), typeof(StateSample), typeof(ReplayDifference),
         typeof(HostEntry), typeof(ShardEntry), typeof(ReplicaReport), typeof(LeaderReport),
     ];
 

@@ -94,7 +94,8 @@ internal sealed class Samples(int seed) : SampleParts(seed)
             Entries = [s.Shard(), s.Shard()],
             Replicas = [s.Replica(), s.Replica()],
         },
-        [typeof(ShardOrder)] = s => new ShardOrder(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
+        [typeof(ReplicaRequest)] = s =>
+            new ReplicaRequest(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
         {
             Members = s.Configuration(),
             BackupLevel = s.Random.Next(),
@@ -138,7 +139,7 @@ internal sealed class Samples(int seed) : SampleParts(seed)
         {
             DivergedAt = s.Coin() ? s.Number() : 0,
             IsCopy = s.Coin(),
-            Witness = s.Coin() ? null : new(s.Random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
+            Digest = s.Coin() ? null : new(s.Random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
             {
                 Sample = s.Coin() ? null : new(s.Number(), s.Random.Next(1, 2000), (ulong)s.Number()),
                 Difference = s.Coin() ? null : new(s.Number() | 1, s.Number(), s.Coin()),

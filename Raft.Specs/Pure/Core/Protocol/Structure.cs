@@ -19,7 +19,7 @@ internal static class Structure
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
         nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs),
-        nameof(HighWaterMark.Witness), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
+        nameof(HighWaterMark.Digest), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),
         nameof(NodeStatus.AwaitsRepair), nameof(NodeStatus.History), nameof(NodeStatus.OtherHistories),
@@ -36,9 +36,9 @@ internal static class Structure
         nameof(VoteReply.LacksState), nameof(LedgerSnapshot.Lost), nameof(HighWaterMark.DivergedAt),
         nameof(HighWaterMark.IsCopy), nameof(LedgerSnapshot.IsFromLeader), nameof(PeerEnvelope.Shards),
         nameof(NodeStatus.AreMembersCommitted), nameof(ClientCall.ShardNumber), nameof(ClientCall.Rights),
-        nameof(NodeStatus.Hindrances), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
+        nameof(NodeStatus.Blockers), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
-        nameof(NodeStatus.Doubt), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
+        nameof(NodeStatus.Veto), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),
         nameof(ShardsCounted.HasExisted),
@@ -70,7 +70,7 @@ internal static class Structure
         orderby property.MetadataToken
         let part = property.GetValue(value)
         where !Later.Contains(property.Name)
-            || (part is not (null or 0L or 0 or false or Hindrances.None or PositionBase(0, 0) { Jump: 0 }
+            || (part is not (null or 0L or 0 or false or Blockers.None or PositionBase(0, 0) { Jump: 0 }
                     or IReadOnlyList<Symptom> { Count: 0 })
                 || (part is not null && Nullable.GetUnderlyingType(property.PropertyType) is not null))
         select $"{property.Name} = {Of(part)}";

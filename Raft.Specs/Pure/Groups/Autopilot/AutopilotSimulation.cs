@@ -152,7 +152,7 @@ internal sealed class AutopilotSimulation
         process.HasGroup = true;
     }
 
-    private void Change(AutopilotOrder order)
+    private void Change(AutopilotRequest order)
     {
         // The leader's own rule, which MemberLifeSpecs and the simulated operator test.
         if (Reconfiguration.TakesVote(Group!.Members, order.Members)

@@ -59,7 +59,7 @@ internal sealed class SetShell
     {
         var folder = _folders[host].List();
         var (node, first) = (Shards[0].Servers[host].Id, new ShardPlace(Name, 0, count));
-        var missing = ShardDoubt.Missing(Name, Count + 2, node, folder);
+        var missing = EmptyShardCheck.Missing(Name, Count + 2, node, folder);
         List<ReplicaData> replicas = [.. ShardPlace.All(Name, Count + 2)
             .Select(shard => missing.Contains(shard.Group) ? ReplicaData.None : ReplicaData.Used)];
         if (first.CountOn(_folders[host].Shards, replicas) is var right && right != count)
@@ -68,8 +68,8 @@ internal sealed class SetShell
         foreach (var (place, shard) in ShardPlace.All(Name, count).Zip(Shards))
         {
             var server = shard.Servers[host];
-            server.Node.FindDoubt = () => FolderDoubt.Of(place.Group, node, folder)
-                ?? ShardDoubt.Of(Name, count, node, folder);
+            server.Node.FindVeto = () => EmptyNodeCheck.Of(place.Group, node, folder)
+                ?? EmptyShardCheck.Of(Name, count, node, folder);
             server.File = Site.FileOf(NodesOf(shard)).PreferLeader(place.Index);
             server.Start();
             shard.Run(1000);

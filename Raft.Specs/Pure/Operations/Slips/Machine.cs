@@ -18,7 +18,7 @@ internal sealed class Machine
         foreach (var server in names)
         {
             server.Host = Own.Host;
-            server.Node.FindDoubt = () => FolderDoubt.Of(Group, server.Id, Folder.List());
+            server.Node.FindVeto = () => EmptyNodeCheck.Of(Group, server.Id, Folder.List());
         }
     }
 

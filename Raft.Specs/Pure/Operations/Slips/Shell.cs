@@ -56,7 +56,7 @@ internal sealed class Shell
     public void Prepare(bool mayRestore = true)
     {
         Array.ForEach(Three, machine => Start(machine));
-        if (_site.NeedsOrder)
+        if (_site.NeedsBootstrap)
             Bootstrap(Slip.None);
         Work();
         if (mayRestore && _site.Coin())
@@ -133,7 +133,7 @@ internal sealed class Shell
         if (slip == Slip.OtherFolder)
             machine.MoveFolderAside();
         var server = slip == Slip.OtherName ? machine.Renamed : machine.Own;
-        var asksAll = _site.NeedsOrder || _site.Has(Subject.AllFounders);
+        var asksAll = _site.NeedsBootstrap || _site.Has(Subject.AllFounders);
         var mustJoin = joins && slip != Slip.OtherFile && (machine == Spare || !asksAll);
         server.File = HasAutopilot || mustJoin
             ? ClusterConfiguration.Empty
@@ -148,7 +148,7 @@ internal sealed class Shell
     {
         _site.Cluster.Run(Site.Ms(200));        // the nodes read their disks
         var crashesAt = slip == Slip.Interrupt ? _site.Random.Next(24) : -1;
-        new SimulatedOrder([(Machine.Group, null, _site)], [.. Three.Select(machine => machine.Folder)])
+        new SimulatedBootstrap([(Machine.Group, null, _site)], [.. Three.Select(machine => machine.Folder)])
             .Give(survives: step => step != crashesAt || Crash());
 
         bool Crash()

@@ -60,7 +60,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         if (random.Next(Runbooks.AllowsAutopilot(slip.Runbook) ? 3 : 2) is > 0 and var start)
             features.Add(start == 1 ? Subject.AllFounders : Subject.Autopilot);
         trace?.Invoke($"seed {seed}: {slip}; {string.Join(", ", features)}");
-        var (outcome, message) = Run(new Site(random.Next(), features, trace, needsOrder: byOrder), slip);
+        var (outcome, message) = Run(new Site(random.Next(), features, trace, needsBootstrap: byOrder), slip);
         if (outcome != SlipOutcome.Harmless && slip.Slip == Slip.None)
             outcome = SlipOutcome.Failed;
         trace?.Invoke($"{outcome}: {message}");
@@ -90,7 +90,8 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
 
     private static void Follow(Site site, Shell shell, SlipCase slip)
     {
-        var steps = (site.NeedsOrder ? Runbooks.ByOrder : Runbooks.All).Single(book => book.Name == slip.Runbook).Steps
+        var steps =
+            (site.NeedsBootstrap ? Runbooks.ByOrder : Runbooks.All).Single(book => book.Name == slip.Runbook).Steps
             .Select(step => (Step: step, Slip: step.Name == slip.Step ? slip.Slip : Slip.None)).ToList();
         if (steps.FindIndex(one => one.Slip == Slip.Repeat) is >= 0 and var at)
             steps.Insert(site.Coin() ? at + 1 : steps.Count, steps[at]);
@@ -110,7 +111,8 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
             Patience);
         if (!isWhole)
             shell.Put();
-        var isExcused = Runbooks.Unnoticeable.Contains(slip) && !(site.NeedsOrder && Runbooks.AllEmpty.Contains(slip));
+        var isExcused =
+            Runbooks.Unnoticeable.Contains(slip) && !(site.NeedsBootstrap && Runbooks.AllEmpty.Contains(slip));
         var silent = isExcused ? SlipOutcome.Unnoticeable : SlipOutcome.Failed;
         if (shell.HasRepeatedPosition)
             return (silent, "a write has got a position that clients had seen before");

@@ -31,7 +31,7 @@ internal static class GroupsMutants
 
     private static IEnumerable<Mutant> OfSets => new Mutant[]
     {
-        new("slip: a shard that a restore has missed is founded again", nameof(ShardDoubt),
+        new("slip: a shard that a restore has missed is founded again", nameof(EmptyShardCheck),
             "RestartsIn(one.Epoch) > 0", "RestartsIn(one.Epoch) > 99"),
         new("slip: a restore continues one of another backup", nameof(RestorePlan),
             "!= one.Epoch", "== -one.Epoch"),

@@ -16,7 +16,7 @@ internal static class LifeMutants
     [
         .. ForTheOperator.Select(mutant => mutant with { IsForOperator = true }),
         .. ForTheSlips.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(SlipSpecs) }),
-        .. OfTheOrder.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(FoundingOrderSpecs) }),
+        .. OfTheOrder.Select(mutant => mutant with { IsForSpecs = true, Spec = nameof(BootstrapRequestSpecs) }),
         .. ForSpecs.Select(mutant => mutant with
         {
             IsForSpecs = true,
@@ -53,11 +53,11 @@ internal static class LifeMutants
 
     private static IEnumerable<Mutant> ForTheSlips =>
     [
-        new("slip: renamed nodes found a cluster beside their data", nameof(FolderDoubt),
+        new("slip: renamed nodes found a cluster beside their data", nameof(EmptyNodeCheck),
             "one.Id != own", "one.Id == \"\""),
         new("slip: nodes found a cluster without an order", nameof(Founding),
             "Founders == Founders.None", "Founders == null"),
-        new("slip: an unfinished restore counts as an empty folder", nameof(FolderDoubt),
+        new("slip: an unfinished restore counts as an empty folder", nameof(EmptyNodeCheck),
             "Kind: StoredKind.UnfinishedRestore, Sibling: null", "Kind: StoredKind.Unreadable, Sibling: null"),
         new("slip: only the restored node jumps", nameof(HistoryIdentity),
             "var jump = members.Base.Jump;", "var jump = Ledger.Bootstrap!.FirstPosition > 0 ? members.Base.Jump : 0;"),
@@ -76,14 +76,14 @@ internal static class LifeMutants
         new("a majority founds although all must", nameof(Founding), "!= Founders.Majority", "== null"),
         new("a stale read misses the node's own log", nameof(RequestServer), "!Replica.HasReplayed", "rights < 0"),
         new("a stale read passes the write that ends the replay", nameof(NodeDriver),
-            "!_serving.Latest.Has(Hindrances.NotReplayed) && ", ""),
+            "!_serving.Latest.Has(Blockers.NotReplayed) && ", ""),
         new("a part of the log counts as replayed", nameof(Replica), " or { History.Awaited: > 0 }", ""),
         new("a new leader's commit index ends the replay", nameof(DataAge),
             "IsComplete(index, term) ? at : CurrentAt", "at") { Spec = nameof(StaleReadSpecs) },
         new("a new leader's commit index ends the joining", nameof(Replica),
             "_heldAtStart == long.MaxValue && !HasReplayed", "_heldAtStart < 0") { Spec = nameof(StaleReadSpecs) },
         new("the log shows what unapplied rights protect", nameof(NodeReport), "protects(entry.Payload)", "index < 0"),
-        new("the dashboard shows what unapplied rights protect", nameof(NodePicture),
+        new("the dashboard shows what unapplied rights protect", nameof(TurnRecord),
             "NodeReport.LastShown(node) < log.LastIndex", "log.LastIndex < 0"),
         new("a repeated replacement of a disk never ends", nameof(MembershipChange), "node == added", "i < 0"),
         new("a node with a lost disk keeps its watches", nameof(ServingCheck),
@@ -93,7 +93,7 @@ internal static class LifeMutants
         new("a node with a doubt says that it is empty", nameof(Role),
             "replica.Founding.Objects(received, turn)", "incarnation < 0") { Spec = nameof(DoubtSpecs) },
         new("autopilot founds a group beside other data", nameof(AutopilotDriver),
-            "n.Answer?.Doubt is not null", "n.Unanswered < 0") { Spec = nameof(DoubtSpecs) },
+            "n.Answer?.Veto is not null", "n.Unanswered < 0") { Spec = nameof(DoubtSpecs) },
         new("addresses are compared as text", nameof(Member), "HostNames.PlaceOf(Address)", "Address"),
     ];
 }

@@ -25,7 +25,7 @@ internal static partial class MutantList
         { IsForOperator = true },
         new("a snapshot destroys an outvoted state", nameof(StateRepair),
             "return KeepsOutvotedState(received);", "return false;") { Spec = nameof(VerdictSpecs) },
-        new("a copy is a witness", nameof(Standing), " && !IsCopy;", ";") { Spec = nameof(VerdictSpecs) },
+        new("a copy is a witness", nameof(StateTrust), " && !IsCopy;", ";") { Spec = nameof(VerdictSpecs) },
         new("an outvoted leader sends the entries before its verdict", nameof(Replication),
             "progress.Next <= _replica.OutvotedAt", "_replica.OutvotedAt < 0") { Spec = nameof(VerdictSpecs) },
         new("clears its disk for the state of an outvoted leader", nameof(StateComparison),

@@ -12,9 +12,9 @@ internal static class ReplayMutants
     private static Mutant[] Bugs =>
     [
         new("a replay's replies are not compared", nameof(ReplayCheck),
-            "applier.Hashes.Chain != witness.Chain", "index < 0"),
+            "applier.Hashes.Chain != digest.Chain", "index < 0"),
         new("a replay's state is not compared", nameof(ReplayCheck), "sample.Index == index", "sample.Index < 0"),
-        new("a replay of a leader's snapshot meets the old witness", nameof(ReplayCheck),
+        new("a replay of a leader's snapshot meets the old digest", nameof(ReplayCheck),
             "latest.Snapshot.Index != stored.RestoredAt", "stored.RestoredAt < 0"),
         new("a replay that differs becomes the witness", nameof(ReplayGuard),
             "(_isEvidence && !IsInSnapshot)", "(_isEvidence && _isUnsaved)"),

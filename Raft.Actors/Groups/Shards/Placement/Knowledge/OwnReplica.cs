@@ -63,7 +63,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(LastIndex > 0, ReplicaTraits.HasData)
             | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
-            | If(status?.Serving.Has(Hindrances.OtherDisk) == true, ReplicaTraits.OtherDisk)
+            | If(status?.Serving.Has(Blockers.OtherDisk) == true, ReplicaTraits.OtherDisk)
             | If(hasChanged, ReplicaTraits.ChangedPast)
             | If(Facts?.NeedsEarlierClass == true, ReplicaTraits.EarlierClass)
             | If(IsUnjoined, ReplicaTraits.Unjoined)

@@ -7,7 +7,7 @@ namespace Raft.Actors.Placement;
 /// <param name="Shard">The shard's position, from 0.</param>
 /// <param name="Order">The change. It is valid only for the members on which the plan was made.</param>
 /// <param name="Reason">What it does and why, as a sentence without a full stop.</param>
-internal sealed record PlacementStep(int Shard, AutopilotOrder Order, string Reason)
+internal sealed record PlacementStep(int Shard, AutopilotRequest Order, string Reason)
 {
     /// <summary>Whether it waits for earlier moves to the same host.</summary>
     public bool IsQueued { get; init; }

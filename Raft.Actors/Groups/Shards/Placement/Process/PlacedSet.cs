@@ -76,7 +76,7 @@ internal sealed class PlacedSet
         _waiting.TryRemove(shard, out _);
         return setup with
         {
-            Settings = setup.Settings with { Sight = () => _latest?.Sights[shard] ?? ShardSight.Unknown },
+            Settings = setup.Settings with { Location = () => _latest?.Locations[shard] ?? ShardLocation.Unknown },
             WhenAllReplayed = async () =>
             {
                 await replayed().ConfigureAwait(false);

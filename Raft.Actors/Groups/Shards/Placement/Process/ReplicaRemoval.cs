@@ -23,9 +23,9 @@ internal static class ReplicaRemoval
         if (HistoryRules.WhyNotSetAside(set, known, node) is { } needed)
             throw new InvalidDataException(needed);
         var (host, id, folder) = (new Member(node, set[node].Entry.Address), Random.Shared.NextInt64(), "");
-        var check = new ShardOrder(shard.Settings.ClusterId, shard.Name, node, ShardStep.Check, id)
+        var check = new ReplicaRequest(shard.Settings.ClusterId, shard.Name, node, ShardStep.Check, id)
         {
-            BackupLevel = ShardOrder.NoBackup,
+            BackupLevel = ReplicaRequest.NoBackup,
         };
         if (await Send(shard, host, check).ConfigureAwait(false) is { Problem: not "" and var unfit })
             throw new InvalidDataException($"{node} cannot set its replica aside: {unfit}");
@@ -45,9 +45,9 @@ internal static class ReplicaRemoval
         return folder;
     }
 
-    private static async Task<ShardReport> Send(RaftGroup shard, Member host, ShardOrder order) =>
+    private static async Task<ShardReport> Send(RaftGroup shard, Member host, ReplicaRequest order) =>
         host.Node == shard.Settings.Node
             ? await RaftGroups.Get(shard.System).Keeper.Serve(order).ConfigureAwait(false)
-            : await new ShardOrders(shard).Send(host, order, ShardRestoreDriver.LimitOf(order.Step))
+            : await new ReplicaRequests(shard).Send(host, order, ShardRestoreDriver.LimitOf(order.Step))
                 .ConfigureAwait(false) ?? ShardReport.Failed("it does not respond");
 }

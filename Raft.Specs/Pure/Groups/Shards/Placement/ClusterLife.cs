@@ -154,7 +154,7 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
         foreach (var shard in shards.Where(shard => checks.CopiesOf(shard) < PlacedWorld.Replicas))
             throw new CheckFailed($"{host.Id} is ready before shard {shard + 1} is rebuilt");
 
-        bool Serves(int shard) => host.SightOf(shard).IsElsewhere
+        bool Serves(int shard) => host.LocationOf(shard).IsElsewhere
             || host.Replicas[shard].Server is { IsRunning: true, Status.Serving.IsReady: true };
     }
 

@@ -46,7 +46,7 @@ internal sealed class PlacedOperator(PlacedWorld world, PlacedChecks checks)
         var set = AnyHost().Latest!.View;
         var groups = set.Shards.Select(shard => KnownGroup.Of(set, shard)).ToList();
         world.Say($"raft bootstrap {string.Join(',', only)}");
-        var order = new FoundingOrder(groups, only, isDryRun: false);
+        var order = new BootstrapRequest(groups, only, isDryRun: false);
         foreach (var round in order.Rounds().Take(MostRounds))
         {
             foreach (var (node, request) in round.Requests)

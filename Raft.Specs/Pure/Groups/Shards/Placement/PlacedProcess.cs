@@ -57,7 +57,7 @@ internal sealed class PlacedProcess
     /// <summary>Whether its release would change the past of its replicas.</summary>
     public bool HasBadRelease { get; set; }
 
-    public ShardSight SightOf(int shard) => Latest?.Sights[shard] ?? ShardSight.Unknown;
+    public ShardLocation LocationOf(int shard) => Latest?.Locations[shard] ?? ShardLocation.Unknown;
 
     public void Boot()
     {

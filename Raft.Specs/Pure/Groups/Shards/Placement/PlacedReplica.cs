@@ -161,7 +161,7 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
     {
         var done = new TaskCompletionSource<ClientAnswer?>();
         host.Later(Site.Ms(1500), () => done.TrySetResult(null));
-        if (host.SightOf(shard).Entry is not { History: not 0 } entry)
+        if (host.LocationOf(shard).Entry is not { History: not 0 } entry)
             return done.Task;
         var (member, life) = (world[world.Pick(entry.Members.Voters)], host.Life);
         var call =

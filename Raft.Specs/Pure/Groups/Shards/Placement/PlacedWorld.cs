@@ -16,7 +16,7 @@ internal sealed class PlacedWorld
 
     private static readonly TimeSpan Step = Site.Ms(20);
 
-    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _agenda = new();
+    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _pendingWork = new();
     private readonly Action<string>? _trace;
     private HashSet<PlacedProcess> _apart = [];
     private long _order;
@@ -36,13 +36,13 @@ internal sealed class PlacedWorld
         Sites =
         [
             .. Enumerable.Range(0, shards).Select(
-                _ => new Site(Random.Next(), features, needsOrder: true, machines: zones.Count)),
+                _ => new Site(Random.Next(), features, needsBootstrap: true, machines: zones.Count)),
         ];
         Hosts = [.. zones.Select((zone, number) => new PlacedProcess(this, number, zone))];
         foreach (var (shard, site) in Sites.Index())
         {
             var usual = site.Cluster.Adjusts!;
-            site.Cluster.Adjusts = node => usual(node) with { Sight = () => this[node.Node].SightOf(shard) };
+            site.Cluster.Adjusts = node => usual(node) with { Location = () => this[node.Node].LocationOf(shard) };
         }
 
         Writes = new PlacedWrites(this);
@@ -91,7 +91,7 @@ internal sealed class PlacedWorld
 
     public void Say(string what) => _trace?.Invoke(FormattableString.Invariant($"{Now.TotalSeconds,8:0.00} {what}"));
 
-    public void After(TimeSpan time, Action action) => _agenda.Enqueue(action, (Now + time, _order++));
+    public void After(TimeSpan time, Action action) => _pendingWork.Enqueue(action, (Now + time, _order++));
 
     public void Run(TimeSpan span)
     {
@@ -100,8 +100,8 @@ internal sealed class PlacedWorld
             Now += Step;
             foreach (var site in Sites)
                 site.Cluster.Run(Step);
-            while (_agenda.TryPeek(out _, out var due) && due.At <= Now)
-                _agenda.Dequeue()();
+            while (_pendingWork.TryPeek(out _, out var due) && due.At <= Now)
+                _pendingWork.Dequeue()();
         }
     }
 

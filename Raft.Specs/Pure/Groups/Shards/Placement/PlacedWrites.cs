@@ -90,11 +90,11 @@ internal sealed class PlacedWrites(PlacedWorld world)
         {
             var (round, server) = (host.Latest!, host.Replicas[shard].Server);
             var isShown = round.Symptoms[shard].Length > 0
-                || (!round.Sights[shard].IsElsewhere && (!server.IsRunning || !server.Status.Serving.IsReady));
+                || (!round.Locations[shard].IsElsewhere && (!server.IsRunning || !server.Status.Serving.IsReady));
             // A new leader's first write may be on its way.
             if (!isShown && LeaderOf(shard) is null && !world.Sites[shard].Servers.Any(IsNewLeader))
                 throw new CheckFailed($"shard {shard + 1} refuses writes, and {host.Id} reports no problem");
-            if (round.Sights[shard] is { IsSetFounded: false } && round.Report.Heard.Count > 0
+            if (round.Locations[shard] is { IsSetFounded: false } && round.Report.Heard.Count > 0
                 && round.View.Hosts.Any(other => other.Report?.Entries.Count > 0))
                 throw new CheckFailed($"{host.Id} takes shard {shard + 1} for new");
         }

@@ -17,16 +17,16 @@ public sealed class PlacementHostSpecs
     [Fact]
     public void An_empty_node_never_votes_and_follows_only_the_leader_that_has_reported_it()
     {
-        var sight = ShardSight.Unknown with { Entry = new(0, 0, History, MembersOf("abc")) { Term = 5 } };
+        var location = ShardLocation.Unknown with { Entry = new(0, 0, History, MembersOf("abc")) { Term = 5 } };
         var heartbeat = From(new AppendEntries(5, 0, 0, [], 0, 1, 1));
 
-        Assert.True(sight.Invites(Id('c'), heartbeat));
-        Assert.False(sight.Invites(Id('d'), heartbeat));
-        Assert.False(sight.Invites(Id('c'), From(new RequestVote(6, 9, 5))));
-        Assert.False(sight.Invites(Id('c'), From(new AppendEntries(4, 0, 0, [], 0, 1, 1))));
-        Assert.False(sight.Invites(Id('c'), heartbeat with { History = new(History + 1, 1, 0) }));
-        Assert.False(sight.Invites(Id('c'), heartbeat with { Epoch = 1 }));
-        Assert.False(ShardSight.Unknown.Invites(Id('c'), heartbeat));
+        Assert.True(location.Invites(Id('c'), heartbeat));
+        Assert.False(location.Invites(Id('d'), heartbeat));
+        Assert.False(location.Invites(Id('c'), From(new RequestVote(6, 9, 5))));
+        Assert.False(location.Invites(Id('c'), From(new AppendEntries(4, 0, 0, [], 0, 1, 1))));
+        Assert.False(location.Invites(Id('c'), heartbeat with { History = new(History + 1, 1, 0) }));
+        Assert.False(location.Invites(Id('c'), heartbeat with { Epoch = 1 }));
+        Assert.False(ShardLocation.Unknown.Invites(Id('c'), heartbeat));
 
         static Received From(PeerMessage message) => new(Id('a'), message) { History = new(History, 1, 0), Epoch = 0 };
     }
@@ -38,7 +38,8 @@ public sealed class PlacementHostSpecs
         ledger.Apply(new NodeBootstrapped("c", Id('a'), 1, MembersOf("a")));
         var other = new HostEntry(Id('d'), "d:1");
         var levels =
-            new FeatureLevels(Id('a'), ledger, level) { Sight = () => ShardSight.Unknown with { Hosts = [other] } };
+            new FeatureLevels(Id('a'), ledger, level) { Location = () =>
+                ShardLocation.Unknown with { Hosts = [other] } };
         Assert.Equal([other.Node], levels.Behind(level));
 
         other = other with { Levels = level };
@@ -51,8 +52,9 @@ public sealed class PlacementHostSpecs
     {
         var (level, ledger) = (new FeatureLevel(Machine: 2, Library: 0), new Ledger());
         ledger.Apply(new NodeBootstrapped("c", Id('a'), 1, MembersOf("a")));
-        var sight = ShardSight.Unknown with { Hosts = [new(Id('d'), "d:1") { Levels = level, Classes = [1, 2] }] };
-        var levels = new FeatureLevels(Id('a'), ledger, new(Machine: 1, Library: 0)) { Sight = () => sight };
+        var location =
+            ShardLocation.Unknown with { Hosts = [new(Id('d'), "d:1") { Levels = level, Classes = [1, 2] }] };
+        var levels = new FeatureLevels(Id('a'), ledger, new(Machine: 1, Library: 0)) { Location = () => location };
 
         var (_, behind) = Assert.IsType<CommandAnswer.NeedsUpgrade>(levels.Refuse(level, isNewLeader: false));
 

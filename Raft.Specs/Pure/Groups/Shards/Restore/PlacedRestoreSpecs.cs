@@ -113,9 +113,9 @@ public sealed class PlacedRestoreSpecs
             return Task.CompletedTask;
         }
 
-        public async Task<ShardReport?> Send(Member host, ShardOrder order, TimeSpan limit) => await Serve(order);
+        public async Task<ShardReport?> Send(Member host, ReplicaRequest order, TimeSpan limit) => await Serve(order);
 
-        public async Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null)
+        public async Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first = null)
         {
             await (first?.Invoke() ?? Task.CompletedTask);
             _done.Add(($"{order.Step}", order.To));

@@ -50,7 +50,7 @@ internal sealed class RestoreRequest(ShardWorld world, ShardHost host, (byte[] F
 
     public void Warn(string sentence) => world.Say(sentence);
 
-    public Task<ShardReport> Serve(ShardOrder order, Func<Task>? first = null) => host.Serve(order, first);
+    public Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first = null) => host.Serve(order, first);
 
     public Task<string?> GiveUp(NodeId gone, TimeSpan limit) => throw new NotSupportedException("it is not placed");
 
@@ -60,7 +60,7 @@ internal sealed class RestoreRequest(ShardWorld world, ShardHost host, (byte[] F
         await host.Restore(plan, backup, saved.Last);
     }
 
-    public Task<ShardReport?> Send(Member to, ShardOrder order, TimeSpan limit)
+    public Task<ShardReport?> Send(Member to, ReplicaRequest order, TimeSpan limit)
     {
         var answer = Expect<ShardReport?>(limit);
         var other = world.Hosts.Single(one => one.Server.Id == to.Node);

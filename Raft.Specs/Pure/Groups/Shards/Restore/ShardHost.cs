@@ -66,7 +66,7 @@ internal sealed class ShardHost(ShardWorld world, Server server) : IShardReplica
         server.Node.Crash(stores: world.Site.Coin());
     }
 
-    public Task<ShardReport> Serve(ShardOrder order, Func<Task>? first) => _steps.Serve(order, this, first);
+    public Task<ShardReport> Serve(ReplicaRequest order, Func<Task>? first) => _steps.Serve(order, this, first);
 
     // As a real host does, it answers from the memory of its last node, also when the disk has been emptied since.
     public ShardReport Report()
@@ -150,7 +150,7 @@ internal sealed class ShardHost(ShardWorld world, Server server) : IShardReplica
         }
 
         _mayStillWrite = true;
-        server.Node.FindDoubt = () => FolderDoubt.Of(ShardWorld.Shard.Group, server.Id, _folder.List());
+        server.Node.FindVeto = () => EmptyNodeCheck.Of(ShardWorld.Shard.Group, server.Id, _folder.List());
         server.Start();
     }
 

@@ -1,0 +1,70 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// Fires a state machine's timers by proposing a <em>tick</em>, a command that runs the next due timer. This happens on
+/// the leader's own thread, so a busy application cannot delay it. The state machine ignores a tick that comes early or
+/// twice.
+/// </summary>
+internal sealed class DueTimers(INodeState node) : ICaller
+{
+    private const int MostTicks = 256;
+
+    /// <summary>
+    /// While a timer is pending, a tick is logged at least this often. After all nodes have stopped, the cluster's
+    /// clock resumes from the last entry, so this bounds the time that a long timer can lose.
+    /// </summary>
+    private const long KeepClockMs = 600_000;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(500);
+
+    private TimeSpan _restsUntil;
+    private int _unanswered;
+
+    /// <summary>The time to call <see cref="Fire"/>.</summary>
+    public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
+
+    /// <summary>Recomputes <see cref="DueAt"/> from the state machine's timers.</summary>
+    public void Update()
+    {
+        DueAt = TimeSpan.MaxValue;
+        if (_unanswered > 0 || node.Abilities.PendingWork is not { } work || node.ActingLeader is not { } leader
+            || !work.HasTimers)
+            return;
+        var clockMs = leader.ClockMs(node.Now);
+        var dueMs = Math.Min(
+            work.FirstDueMs is { } first ? Math.Min(first, node.Applier.ClockMs + KeepClockMs) : long.MaxValue,
+            work.FirstUtcDueMs(AheadMs(clockMs)) ?? long.MaxValue);
+        if (dueMs > clockMs + KeepClockMs)
+            return;                             // each heartbeat is a turn, and looks again
+        var at = node.Now + TimeSpan.FromMilliseconds(Math.Max(dueMs, clockMs) - clockMs);
+        DueAt = at > _restsUntil ? at : _restsUntil;
+    }
+
+    /// <summary>Proposes a tick for each timer that is due.</summary>
+    public void Fire(Action<ClientCall, ICaller> propose)
+    {
+        if (node.Now < DueAt)
+            return;
+        DueAt = TimeSpan.MaxValue;
+        if (node.ActingLeader is not { } leader)
+            return;
+        var (work, clockMs) = (node.Abilities.PendingWork!, leader.ClockMs(node.Now));
+        // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
+        var tick = new ClientCall(0, new ClientCommand(work.Tick), 0) { IsForwarded = true };
+        _unanswered = Math.Max(1, work.CountDue(clockMs, AheadMs(clockMs), MostTicks));
+        for (var left = _unanswered; left > 0; left--)
+            propose(tick, this);
+    }
+
+    void ICaller.Answer(ClientAnswer answer)
+    {
+        var until = node.Now + (answer is CommandAnswer.Committed or CommandAnswer.Failed ? Pause : RetryPause);
+        (_restsUntil, _unanswered) = (until > _restsUntil ? until : _restsUntil, _unanswered - 1);
+        Update();
+    }
+
+    private long? AheadMs(long clockMs) =>
+        node.Abilities.PendingWork!.HasUtcTimers ? node.WallClock.Agreed(isForCommand: false) - clockMs : null;
+}
