@@ -32,7 +32,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
     private readonly RaftPersistence _journal;
     private readonly Payloads _payloads;
     private readonly EventAdapters _adapters;
-    private readonly WriteThrottle _liveReads, _currentReads;       // apart, because live ones wait through an outage
+    private readonly ByteThrottle _liveReads, _currentReads;       // apart, because live ones wait through an outage
     private readonly ILoggingAdapter _log;
 
     internal RaftReadJournal(ExtendedActorSystem system, string plugin)

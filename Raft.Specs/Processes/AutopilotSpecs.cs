@@ -1,6 +1,6 @@
 using Raft.Host.Api;
-using Raft.Specs.Chaos;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

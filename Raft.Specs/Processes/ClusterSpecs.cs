@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -45,7 +46,7 @@ public sealed class ClusterSpecs
             await cluster.Status(3) is { Leader: null });
         using var refused = await cluster.Put(3, "k", "v", "?timeout=500ms");
         using var unread = await cluster.Put(3, "k", "v", "?timeout=500ms");
-        var verb = await Host.Cli.Run("set", "k", "v", "--nodes", cluster.Nodes, "--timeout", "1s");
+        var verb = await CliRun.Run("set", "k", "v", "--nodes", cluster.Nodes, "--timeout", "1s");
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
         var problem = JsonSerializer.Deserialize(

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

@@ -1,4 +1,4 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -25,7 +25,7 @@ public sealed class DivergedClusterSpecs
         var (_, skipped) = await cluster.Send(odd, HttpMethod.Put, "/v1/kv/balance", "1000");
         Assert.Equal("1000", await cluster.Get(odd, "balance"));
         await cluster[odd].Kill();
-        Assert.Equal(0, (await Cli.Run(
+        Assert.Equal(0, (await CliRun.Run(
             "recover", "--skip", $"{skipped.GetProperty("index")}", "--config", cluster.ConfigOf(odd), "--data",
             cluster.Data)).Code);
 
@@ -52,7 +52,7 @@ public sealed class DivergedClusterSpecs
         Assert.Equal(1, (await Run(Admin, "hash")).Code);
         Assert.Equal(1, (await Run(Admin, "reset", "node-9")).Code);
         await cluster.Until("the node knows its users", async () =>
-            (await Cli.Run("hash", "--nodes", $"{cluster.AddressOf(odd)}", "--token", user)).Code == 0);
+            (await CliRun.Run("hash", "--nodes", $"{cluster.AddressOf(odd)}", "--token", user)).Code == 0);
 
         var reset = await Run(user, "reset", $"node-{odd}");
 
@@ -68,11 +68,11 @@ public sealed class DivergedClusterSpecs
             Path.Combine(rescue, $"node-{odd}"));
         Assert.Equal(0, (await Recover(rescue)).Code);
 
-        Task<Cli> Recover(string data) => Cli.Run(
+        Task<CliRun> Recover(string data) => CliRun.Run(
             "recover", "--members", $"node-{odd}=127.0.0.1:1", "--yes", "--config", cluster.ConfigOf(odd), "--data",
             data);
 
-        Task<Cli> Run(string token, params string[] words) =>
-            Cli.Run([.. words, "--nodes", cluster.Nodes, "--token", token, "--timeout", "60s"]);
+        Task<CliRun> Run(string token, params string[] words) =>
+            CliRun.Run([.. words, "--nodes", cluster.Nodes, "--token", token, "--timeout", "60s"]);
     }
 }

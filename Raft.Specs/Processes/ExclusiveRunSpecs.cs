@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Replicated;
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
 using Xunit.Abstractions;
 
 namespace Raft.Specs.Processes;

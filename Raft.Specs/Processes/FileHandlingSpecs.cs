@@ -1,5 +1,5 @@
-using Raft.Specs.Host;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -86,12 +86,12 @@ public sealed class FileHandlingSpecs
 
     private static async Task Run(params string[] arguments)
     {
-        var result = await Cli.Run(arguments);
+        var result = await CliRun.Run(arguments);
         Assert.True(result.Code == 0, $"raft {arguments[0]} ended with {result.Code}: {result.Error}");
     }
 
     private static Task HasValue(ProcessCluster cluster, int node, string key, string value) =>
-        cluster.Until($"node-{node} has {key}", async () => await Cli.Run(
+        cluster.Until($"node-{node} has {key}", async () => await CliRun.Run(
             "get", key, "--consistency", "stale", "--nodes", $"{cluster.AddressOf(node)}") is { Code: 0 } read
             && read.Output.TrimEnd('\n') == value);
 }

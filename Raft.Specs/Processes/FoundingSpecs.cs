@@ -1,4 +1,4 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -51,6 +51,6 @@ public sealed class FoundingSpecs
         }
     }
 
-    private static Task<Cli> Bootstrap(ProcessCluster cluster, params string[] more) =>
-        Cli.Run(["bootstrap", "--nodes", cluster.Nodes, "--timeout", "4m", .. more]);
+    private static Task<CliRun> Bootstrap(ProcessCluster cluster, params string[] more) =>
+        CliRun.Run(["bootstrap", "--nodes", cluster.Nodes, "--timeout", "4m", .. more]);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

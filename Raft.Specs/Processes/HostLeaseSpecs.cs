@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Raft.Actors;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

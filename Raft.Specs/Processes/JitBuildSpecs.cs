@@ -1,3 +1,5 @@
+using Raft.Specs.Tools.Fixtures;
+
 namespace Raft.Specs.Processes;
 
 /// <summary>CI starts the native program in the other specs of processes. These always start the JIT build.</summary>

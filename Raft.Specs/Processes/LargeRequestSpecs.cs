@@ -4,7 +4,8 @@ using Grpc.Core;
 using Raft.Actors.Store;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
-using Raft.Specs.Host.Service;
+using Raft.Specs.InProcess.Host.Store;
+using Raft.Specs.Tools.Fixtures;
 using Order = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortOrder;
 using Target = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
 

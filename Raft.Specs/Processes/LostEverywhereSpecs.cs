@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Node;
+using Raft.Specs.InProcess.Runtime.Storage;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Processes;
@@ -35,7 +36,7 @@ public sealed class LostEverywhereSpecs : IAsyncLifetime
         _node.Start();
 
         Assert.IsType<CommandAnswer.Committed>(
-            await _node.Group.Client.Execute(Library.Node.KeyValues.Put("y", "1"), TimeSpan.FromSeconds(15)));
+            await _node.Group.Client.Execute(KeyValues.Put("y", "1"), TimeSpan.FromSeconds(15)));
     }
 
     /// <summary>A power failure, and disks that report a write before it is durable.</summary>

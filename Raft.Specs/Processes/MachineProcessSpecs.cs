@@ -1,5 +1,5 @@
 using System.Globalization;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

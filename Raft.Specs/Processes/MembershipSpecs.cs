@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Chaos;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -49,8 +49,8 @@ public sealed class MembershipSpecs
         var leader = await cluster.Leader();
         var others = cluster.Running.Where(node => node != leader).ToList();
 
-        var removed = await Cli.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes);
-        Assert.Equal(new Cli(0, $"node-{leader} removed\n", ""), removed);
+        var removed = await CliRun.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes);
+        Assert.Equal(new CliRun(0, $"node-{leader} removed\n", ""), removed);
         await cluster.Until("another one leads", async () =>
             await cluster.Status(others[0]) is { Leader: { } heir } && heir != $"node-{leader}");
         using (var put = await cluster.Put(others[0], "k", "while it was away"))
@@ -60,9 +60,9 @@ public sealed class MembershipSpecs
             $"node-{leader} was removed from the cluster. To add it: raft add node-{leader} "
             + cluster.PeerAddressOf(leader), StringComparison.Ordinal)));
 
-        var added = await Cli.RunPatiently(
+        var added = await CliRun.RunPatiently(
             "add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes);
-        Assert.Equal(new Cli(0, $"node-{leader} added as voter\n", ""), added);
+        Assert.Equal(new CliRun(0, $"node-{leader} added as voter\n", ""), added);
         await cluster.Until("the others log each change of the members", () => Task.FromResult(
             cluster[others[0]].Output.Split("R108  members: ")[1..].Select(line => line.Split('\n')[0].Trim()).ToArray()
                 is [var two, .., "node-1, node-2, node-3"]
@@ -78,14 +78,14 @@ public sealed class MembershipSpecs
         var leader = await cluster.Leader();
         var other = 3 - leader;
 
-        Assert.Equal(0, (await Cli.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await CliRun.RunPatiently("remove", $"node-{leader}", "--nodes", cluster.Nodes)).Code);
         await cluster[leader].Kill();
         await cluster.Until("the other one leads", async () => await cluster.Status(other) is { Role: "leader" });
         using (var put = await cluster.Put(other, "alone", "yes"))
             Assert.True(put.IsSuccessStatusCode);
 
         cluster.Start(leader);
-        Assert.Equal(0, (await Cli.RunPatiently(
+        Assert.Equal(0, (await CliRun.RunPatiently(
             "add", $"node-{leader}", cluster.PeerAddressOf(leader), "--nodes", cluster.Nodes)).Code);
         // A node answers its peers before it listens for clients.
         await cluster.Until("it listens", async () => await cluster.Status(leader) is not null);

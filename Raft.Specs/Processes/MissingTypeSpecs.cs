@@ -1,3 +1,6 @@
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
+
 namespace Raft.Specs.Processes;
 
 /// <summary>A setting of Akka.NET names a type of an assembly that the program does not have.</summary>
@@ -40,7 +43,7 @@ public sealed class MissingTypeSpecs
     public async Task A_setting_can_select_another_type_of_Akka(string setting)
     {
         await using var cluster = await ProcessCluster.Start(2, 0, "--set", setting);
-        await using var writer = Chaos.Writer.Of(cluster);
+        await using var writer = Writer.Of(cluster);
 
         await writer.Continues(() => cluster[1].Output + cluster[2].Output);
 

@@ -1,5 +1,5 @@
 using Raft.Host.Api;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -17,7 +17,7 @@ public sealed class MistakeSpecs
         string[] check = ["node", "--check", "--config", cluster.ConfigOf(1), "--data", cluster.Data];
         string[] edit = ["--set", $"raft.members.node-2={cluster.PeerAddressOf(2)}"];
 
-        var (before, after) = (await Cli.Run(check), await Cli.Run([.. check, .. edit]));
+        var (before, after) = (await CliRun.Run(check), await CliRun.Run([.. check, .. edit]));
         cluster.Start(1, edit);
 
         var remedy = $"raft add node-2 {cluster.PeerAddressOf(2)}";
@@ -56,7 +56,7 @@ public sealed class MistakeSpecs
     {
         await using var cluster = await ProcessCluster.Start(1, spare: 1);
         cluster.Start(2);
-        Assert.Equal(0, (await Cli.Run(
+        Assert.Equal(0, (await CliRun.Run(
             "add", "node-2", cluster.PeerAddressOf(2), "--learner", "--nodes", cluster.Nodes, "--timeout", "1m")).Code);
         await Write(cluster, 2, "early");
         await cluster[1].Kill();

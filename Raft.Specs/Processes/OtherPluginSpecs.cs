@@ -1,7 +1,7 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
 namespace Raft.Specs.Processes;
 

@@ -2,9 +2,10 @@ using System.Diagnostics;
 using System.Text;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Specs.Chaos;
 using Raft.Specs.Processes.Scenarios;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
 namespace Raft.Specs.Processes;

@@ -6,8 +6,8 @@ using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Tls;
-using Raft.Specs.Host;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -42,9 +42,9 @@ public sealed class SecuredClusterSpecs : IDisposable
 
         await cluster.Until("a write succeeds", async () => (await Verb(cluster, "set", "ana", "4")).Code == 0);
 
-        Assert.Equal(new Cli(0, "4\n", ""), await Verb(cluster, "get", "ana"));
-        var anonymous = await Cli.Run("get", "ana", "--nodes", cluster.Addresses("https"), "--ca", _authority.File);
-        Assert.Equal(new Cli(2, "", "raft: A token is needed: Authorization: Bearer …\n"
+        Assert.Equal(new CliRun(0, "4\n", ""), await Verb(cluster, "get", "ana"));
+        var anonymous = await CliRun.Run("get", "ana", "--nodes", cluster.Addresses("https"), "--ca", _authority.File);
+        Assert.Equal(new CliRun(2, "", "raft: A token is needed: Authorization: Bearer …\n"
             + "raft: use --token-file or $RAFT_TOKEN_FILE with a file that has a token\n"), anonymous);
         Assert.DoesNotContain(Token, cluster.Logged(), StringComparison.Ordinal);
         Assert.DoesNotContain("correct horse", cluster.Logged(), StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         cluster.StartAll();
         var open = cluster.Addresses("http");
         await cluster.Until(
-            "two of three serve", async () => (await Cli.Run("set", "ana", "4", "--nodes", open)).Code == 0);
+            "two of three serve", async () => (await CliRun.Run("set", "ana", "4", "--nodes", open)).Code == 0);
 
         const string line = "raft.secret does not match. Use the same raft.secret on all nodes";
         var peer = $"Rejects messages from akka.tcp://raft@127.0.0.1:{cluster.PeerPorts[2]}: {line}";
@@ -150,7 +150,7 @@ public sealed class SecuredClusterSpecs : IDisposable
         {{more}}
         """).WithFallback(RaftSettings.DefaultConfig()));
 
-    private Task<Cli> Verb(Nodes cluster, params string[] arguments) => Cli.Run(
+    private Task<CliRun> Verb(Nodes cluster, params string[] arguments) => CliRun.Run(
         [.. arguments, "--nodes", cluster.Addresses("https"), "--ca", _authority.File, "--token-file", At("tokens")]);
 
     private string At(string name) => Path.Combine(_folder, name).Replace('\\', '/');

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

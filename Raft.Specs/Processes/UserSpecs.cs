@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -54,9 +54,10 @@ public sealed class UserSpecs
         await Post("user/grant", """{"user":"root","role":"root"}""");
         await Post("enable", "{}");
         var token = (await Post("authenticate", """{"name":"root","password":"secret"}""")).GetProperty("token");
-        Assert.Equal(0, (await Cli.RunPatiently("backup", file, "--nodes", first.Nodes, "--token", $"{token}")).Code);
+        Assert.Equal(
+            0, (await CliRun.RunPatiently("backup", file, "--nodes", first.Nodes, "--token", $"{token}")).Code);
         await using var next = ProcessCluster.Prepare(3);
-        Assert.Equal(0, (await Cli.Run("restore", file, "--config", next.ConfigOf(1), "--data", next.Data)).Code);
+        Assert.Equal(0, (await CliRun.Run("restore", file, "--config", next.ConfigOf(1), "--data", next.Data)).Code);
         next.Start(2, "--join");
         await next[2].WaitForOutput("listens:");
 
@@ -101,10 +102,10 @@ public sealed class UserSpecs
     {
         var file = Path.Combine(cluster.Folder, "all.backup");
         Assert.Equal(
-            0, (await Cli.Run("backup", file, "--nodes", cluster.Nodes, "--token", Admin, "--timeout", "60s")).Code);
+            0, (await CliRun.Run("backup", file, "--nodes", cluster.Nodes, "--token", Admin, "--timeout", "60s")).Code);
         await using var another = ProcessCluster.Prepare(1);
         another.Show(Admin);
-        var restored = await Cli.Run("restore", file, "--config", another.ConfigOf(1), "--data", another.Data);
+        var restored = await CliRun.Run("restore", file, "--config", another.ConfigOf(1), "--data", another.Data);
         Assert.Equal(0, restored.Code);
         Assert.Contains("revoked tokens and removed users return", restored.Error, StringComparison.Ordinal);
         another.Start(1, Tokens);
@@ -113,8 +114,8 @@ public sealed class UserSpecs
         await EveryNode(another, token, "c/1", 200);
     }
 
-    private static Task<Cli> User(ProcessCluster cluster, params string[] arguments) =>
-        Cli.Run(["user", .. arguments, "--nodes", cluster.Nodes, "--token", Admin, "--timeout", "60s"]);
+    private static Task<CliRun> User(ProcessCluster cluster, params string[] arguments) =>
+        CliRun.Run(["user", .. arguments, "--nodes", cluster.Nodes, "--token", Admin, "--timeout", "60s"]);
 
     private static async Task EveryNode(ProcessCluster cluster, string token, string key, int status)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

@@ -1,5 +1,6 @@
-using Raft.Specs.Embedding;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Samples;
+using Raft.Specs.Processes.Packages;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

@@ -4,8 +4,9 @@ using System.Text.Json;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Machines;
 using Raft.Host.Api;
-using Raft.Specs.Chaos;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
-using Raft.Specs.Processes;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Verbs;
 
 namespace Raft.Specs.Released;
 

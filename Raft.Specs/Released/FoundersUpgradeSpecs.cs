@@ -1,5 +1,5 @@
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 
@@ -20,11 +20,12 @@ public sealed class FoundersUpgradeSpecs
 
         await Restart(1, null, "all");
         await cluster[1].WaitForOutput("could found itself again");
-        Assert.Contains("set raft.founders = none", (await Cli.RunPatiently("status", "--nodes", cluster.Nodes)).Error);
+        Assert.Contains(
+            "set raft.founders = none", (await CliRun.RunPatiently("status", "--nodes", cluster.Nodes)).Error);
 
         foreach (var node in Nodes)
             await Restart(node, null, "none");
-        Assert.DoesNotContain("hint", (await Cli.RunPatiently("status", "--nodes", cluster.Nodes)).Error);
+        Assert.DoesNotContain("hint", (await CliRun.RunPatiently("status", "--nodes", cluster.Nodes)).Error);
         Assert.DoesNotContain("could found itself again", cluster.Logs());
 
         foreach (var node in Nodes)
@@ -60,7 +61,7 @@ public sealed class FoundersUpgradeSpecs
         await cluster[3].WaitForOutput("node-1 objects");
 
         await Wait.For(
-            "the order is refused", () => Cli.Run("bootstrap", "--nodes", $"{cluster.AddressOf(1)}"),
+            "the order is refused", () => CliRun.Run("bootstrap", "--nodes", $"{cluster.AddressOf(1)}"),
             order => order.Code == 1 && order.Error.Contains("Upgrade it first", StringComparison.Ordinal));
         Assert.Equal(0, (await cluster.Status(2))!.LastIndex);
     }

@@ -1,5 +1,6 @@
-using Raft.Specs.Library.PersistentActors;
-using Raft.Specs.Processes;
+using Raft.Specs.InProcess.Persistence;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

@@ -1,5 +1,6 @@
-using Raft.Specs.Docs;
-using Raft.Specs.Host;
+using Raft.Specs.Rules.Docs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

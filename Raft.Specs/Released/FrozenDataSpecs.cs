@@ -4,7 +4,8 @@ using Raft.Actors.Machines;
 using Raft.Host.Nodes;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

@@ -1,6 +1,7 @@
 using Raft.Persistence;
-using Raft.Specs.Library.PersistentActors;
-using Raft.Specs.Processes;
+using Raft.Specs.InProcess.Persistence;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using Raft.Actors.Machines;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
-using Raft.Specs.Simulation.Store;
+using Raft.Specs.Pure.Stores.KeyValue;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Simulation.Store;
 
 namespace Raft.Specs.Released;
 

@@ -2,7 +2,8 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 using static Raft.Specs.Released.Errands;
 
 namespace Raft.Specs.Released;

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 
@@ -51,7 +51,7 @@ public sealed class FrozenServiceSpecs
         await File.WriteAllTextAsync(settings, """{ "raft": { "autopilot": { "enabled": true, "replicas": 3 } } }""");
         for (var host = 0; host < ports.Length; host++)
         {
-            var moved = await Cli.Run(
+            var moved = await CliRun.Run(
                 "move", "--group", FrozenPlacement.Name, "--members", members, "--config", settings,
                 "--set", $"raft:node=n{host}", "--data", Path.Combine(folder, $"n{host}"));
             Assert.True(moved.Code == 0, moved.Error);

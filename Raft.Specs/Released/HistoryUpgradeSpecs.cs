@@ -1,6 +1,6 @@
-using Raft.Specs.Chaos;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 
@@ -81,7 +81,7 @@ public sealed class HistoryUpgradeSpecs : IAsyncLifetime
             && all[2] is { OtherHistories.Count: > 0 } && all[..2].Any(one => one?.OtherHistories is ["node-3"]));
         Assert.Equal(history, (await Nodes.Status(3))!.History);
         await Task.WhenAll(MixedCluster.Members.Select(node => Nodes[node].Kill()));
-        var recovered = await Cli.Run(
+        var recovered = await CliRun.Run(
             "recover", "--yes", "--members", $"node-3={Nodes.PeerAddressOf(3)}", "--config", Nodes.ConfigOf(3),
             "--data", Nodes.Data);
         Assert.True(recovered.Code == 0, recovered.Error);

@@ -1,4 +1,5 @@
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

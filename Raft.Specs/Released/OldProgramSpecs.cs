@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Raft.Specs.Docs;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.Rules.Docs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Verbs;
 
 namespace Raft.Specs.Released;
 

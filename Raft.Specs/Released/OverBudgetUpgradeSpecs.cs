@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

@@ -1,5 +1,6 @@
-using Raft.Specs.Chaos;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

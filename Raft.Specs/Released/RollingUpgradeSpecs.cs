@@ -1,3 +1,4 @@
+using Raft.Specs.Tools.Released;
 using Xunit.Abstractions;
 
 namespace Raft.Specs.Released;

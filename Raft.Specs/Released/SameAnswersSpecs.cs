@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 

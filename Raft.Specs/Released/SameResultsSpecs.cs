@@ -4,8 +4,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using Raft.Specs.Pure.Stores.KeyValue;
+using Raft.Specs.Tools.Released;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
 namespace Raft.Specs.Released;
 

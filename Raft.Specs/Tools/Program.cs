@@ -1,13 +1,13 @@
 using Raft.Host.Cli;
-using Raft.Specs.Chaos;
-using Raft.Specs.Chaos.Fuzz;
-using Raft.Specs.Chaos.Operator;
-using Raft.Specs.Chaos.Power;
-using Raft.Specs.Measure;
-using Raft.Specs.Released;
-using Raft.Specs.Simulation.Linearizability;
-using Raft.Specs.Site;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Chaos.Fuzz;
+using Raft.Specs.Tools.Chaos.Operator;
+using Raft.Specs.Tools.Chaos.Power;
+using Raft.Specs.Tools.Measure;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Simulation.Linearizability;
+using Raft.Specs.Tools.Site;
+using Raft.Specs.Tools.Verbs;
 
 namespace Raft.Specs.Tools;
 

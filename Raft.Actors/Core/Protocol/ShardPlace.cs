@@ -77,7 +77,7 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     /// The warning about a client that lists the shards out of order, or null. It is served, because a program that
     /// always uses that order finds its keys.
     /// </summary>
-    public string? VetoOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
+    public string? WarningOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
         ? $"it takes {Group} for number {number}. Clients with another order do not find its keys"
         : null;
 

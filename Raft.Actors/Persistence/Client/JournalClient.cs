@@ -25,7 +25,7 @@ internal sealed class JournalClient(GroupCalls group, long pendingBytes)
 
     public GroupCalls Group => group;
 
-    public WriteThrottle Pending { get; } = new(pendingBytes, group.Time);
+    public ByteThrottle Pending { get; } = new(pendingBytes, group.Time);
 
     /// <summary>Orders the calls that read or change the events of an id.</summary>
     public CallOrder Order { get; } = new(group.Time);

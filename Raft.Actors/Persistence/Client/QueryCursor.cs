@@ -15,7 +15,7 @@ namespace Raft.Persistence;
 /// <param name="watch">Wakes a live query; null for one that ends.</param>
 /// <param name="log">The log.</param>
 internal sealed class QueryCursor(
-    JournalClient client, WriteThrottle reads, JournalQuery query, int lastCount, JournalTail.Watch? watch,
+    JournalClient client, ByteThrottle reads, JournalQuery query, int lastCount, JournalTail.Watch? watch,
     ILoggingAdapter log) : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

@@ -17,7 +17,7 @@ internal sealed class NodeLink(TimeProvider time)
     private readonly TaskCompletionSource<bool> _stopped = Timing.SystemTime.NewSource<bool>(time);
     private volatile Protocol.ClusterConfiguration? _members;
     private volatile Protocol.Divergence? _divergence;
-    private volatile Protocol.Blockers _hindrances = Protocol.Serving.Starting.Blockers;
+    private volatile Protocol.Blockers _blockers = Protocol.Serving.Starting.Blockers;
     private volatile bool _isDeleted;
     private volatile bool _isLeftOut;
     private volatile bool _isReleased;
@@ -131,8 +131,8 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>What the node may serve, as of its last turn.</summary>
     public Protocol.Serving Serving
     {
-        get => new(_hindrances);
-        set => _hindrances = value.Blockers;
+        get => new(_blockers);
+        set => _blockers = value.Blockers;
     }
 
     /// <summary>Observes the turns of a node whose setup has no observer, or null.</summary>

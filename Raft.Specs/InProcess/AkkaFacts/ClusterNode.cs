@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Raft.Specs.Tools.Fixtures;
 using static Akka.Cluster.ClusterEvent;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>An actor system that can join a cluster, with short timeouts.</summary>
 internal sealed class ClusterNode : IAsyncDisposable

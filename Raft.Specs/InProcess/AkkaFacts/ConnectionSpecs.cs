@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Remote;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>How a node learns that a peer is gone, and how it reaches the peer again.</summary>
 public sealed class ConnectionSpecs
@@ -35,7 +36,7 @@ public sealed class ConnectionSpecs
     [Fact]
     public async Task A_restarted_peer_is_reached_again_by_a_path_without_uid()
     {
-        var port = Host.FreePort.Next();
+        var port = FreePort.Next();
         await using var here = Peer.Start("here");
         var target = here.Provider.ResolveActorRef($"akka.tcp://there@127.0.0.1:{port}/user/echo");
         await Reached(port, target);

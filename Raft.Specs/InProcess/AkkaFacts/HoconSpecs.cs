@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using static Akka.Configuration.ConfigurationFactory;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>The parts of HOCON that Akka.NET reads in its own way. <c>HoconScan</c> reports them to the user.</summary>
 public sealed class HoconSpecs

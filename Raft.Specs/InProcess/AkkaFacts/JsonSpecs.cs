@@ -2,7 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>The default serializer. Journals keep its output for years, so its format must not change.</summary>
 public sealed class JsonSpecs : IDisposable
@@ -36,7 +36,7 @@ public sealed class JsonSpecs : IDisposable
 
         var json = Encoding.UTF8.GetString(_system.Serialization.FindSerializerFor(order).ToBinary(order));
 
-        Assert.StartsWith("""{"$id":"1","$type":"Raft.Specs.Library.AkkaFacts.JsonSpecs+Order, Raft.Specs",""", json);
+        Assert.StartsWith("""{"$id":"1","$type":"Raft.Specs.InProcess.AkkaFacts.JsonSpecs+Order, Raft.Specs",""", json);
         Assert.Contains("""
             "Pieces":{"$":"I3"},"Number":4,"Price":{"$":"M1.25"},"Any":{"$":"I7"}
             """, json);

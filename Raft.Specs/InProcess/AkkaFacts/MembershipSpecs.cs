@@ -1,6 +1,6 @@
 using static Akka.Cluster.ClusterEvent;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>The events of Akka.Cluster that autopilot follows.</summary>
 public sealed class MembershipSpecs

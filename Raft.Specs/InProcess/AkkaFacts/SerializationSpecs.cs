@@ -2,17 +2,18 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Serialization;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 /// <summary>What happens to a message that cannot be serialized or deserialized.</summary>
 public sealed class SerializationSpecs : IAsyncLifetime
 {
     private const string Config = """
         akka.actor {
-          serializers.brittle = "Raft.Specs.Library.AkkaFacts.SerializationSpecs+BrittleSerializer, Raft.Specs"
+          serializers.brittle = "Raft.Specs.InProcess.AkkaFacts.SerializationSpecs+BrittleSerializer, Raft.Specs"
           serialization-bindings {
-            "Raft.Specs.Library.AkkaFacts.SerializationSpecs+Brittle, Raft.Specs" = brittle
+            "Raft.Specs.InProcess.AkkaFacts.SerializationSpecs+Brittle, Raft.Specs" = brittle
           }
         }
         """;

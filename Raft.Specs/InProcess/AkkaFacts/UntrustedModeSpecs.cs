@@ -1,6 +1,7 @@
 using Akka.Actor;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.InProcess.AkkaFacts;
 
 public sealed class UntrustedModeSpecs : IAsyncLifetime
 {

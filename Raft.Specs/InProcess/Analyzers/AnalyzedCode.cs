@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Raft.Analyzers;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Analyzers;
 
 /// <summary>Runs the analyzer on samples of code.</summary>
 internal static class AnalyzedCode

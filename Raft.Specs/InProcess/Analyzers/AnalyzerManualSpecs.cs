@@ -1,9 +1,9 @@
 using Microsoft.CodeAnalysis;
 using Raft.Analyzers;
-using Raft.Specs.Tidy;
-using static Raft.Specs.Embedding.Machines.AnalyzedCode;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.InProcess.Analyzers.AnalyzedCode;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Analyzers;
 
 /// <summary>The manual and the samples agree with the analyzer.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,6 +1,6 @@
-using static Raft.Specs.Embedding.Machines.AnalyzedCode;
+using static Raft.Specs.InProcess.Analyzers.AnalyzedCode;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Analyzers;
 
 /// <summary>The compiler's warnings for a RaftMachine. Each line of a sample names the warnings that it gets.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

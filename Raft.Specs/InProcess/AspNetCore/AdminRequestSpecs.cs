@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The routes and commands for the unhandled failures and the stored time of a RaftMachine.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -33,6 +33,6 @@ public sealed class AdminRequestSpecs
         Assert.StartsWith("the stored time was not ahead", (await shop.Raft(0, "clock", "--reset")).Output);
         Assert.Matches(@"^the stored time is \d{4}-.*Z\s+the clock of n0 shows", (await shop.Raft(0, "clock")).Output);
         Assert.Contains("the admin resets the stored time", (await shop.Raft(0, "log")).Output);
-        Assert.Equal(2, (await Cli.Run("clock", "--nodes", $"127.0.0.1:{FreePort.Next()}")).Code);
+        Assert.Equal(2, (await CliRun.Run("clock", "--nodes", $"127.0.0.1:{FreePort.Next()}")).Code);
     }
 }

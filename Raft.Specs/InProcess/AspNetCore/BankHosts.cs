@@ -5,10 +5,10 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>Web applications with the three shards of the set <c>bank</c>, and one more that may join them.</summary>
 /// <param name="founders">The number of hosts that found the shards.</param>
@@ -78,17 +78,17 @@ internal sealed class BankHosts(int founders = 3) : IAsyncDisposable
         Task.WhenAll(Enumerable.Range(0, Shards).Select(shard => Balance(shard, host)));
 
     /// <summary>Runs the raft command against the first host.</summary>
-    public Task<Cli> Raft(params string[] arguments) =>
+    public Task<CliRun> Raft(params string[] arguments) =>
         arguments is ["restore", ..]            // its own limit is longer
-            ? Cli.Run([.. arguments, "--nodes", Shop.Root(), "--token", "admin"])
-            : Cli.RunPatiently([.. arguments, "--nodes", Shop.Root(), "--token", "admin"]);
+            ? CliRun.Run([.. arguments, "--nodes", Shop.Root(), "--token", "admin"])
+            : CliRun.RunPatiently([.. arguments, "--nodes", Shop.Root(), "--token", "admin"]);
 
     /// <summary>Runs the raft command on the folder of the first host, and expects an exit code.</summary>
-    public async Task<Cli> Offline(int code, params string[] arguments) => Ends(code, await Cli.Run(
+    public async Task<CliRun> Offline(int code, params string[] arguments) => Ends(code, await CliRun.Run(
         [.. arguments, "--config", Shop.Settings, "--set", "raft:node=n0", "--data", Shop.Data(0)]));
 
     /// <summary>Runs the raft command against the first host, and expects an exit code.</summary>
-    public async Task<Cli> Online(int code, params string[] arguments) => Ends(code, await Raft(arguments));
+    public async Task<CliRun> Online(int code, params string[] arguments) => Ends(code, await Raft(arguments));
 
     /// <summary>Waits until the set has no problem, and each of these hosts leads one of its three shards.</summary>
     public Task Settled(params int[] hosts) => Wait.For(
@@ -98,7 +98,7 @@ internal sealed class BankHosts(int founders = 3) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Shop.DisposeAsync();
 
-    private static Cli Ends(int code, Cli result)
+    private static CliRun Ends(int code, CliRun result)
     {
         Assert.True(result.Code == code, $"exit code {result.Code}: {result.Output}{result.Error}");
         return result;

@@ -6,10 +6,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Persistence;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>Applications with <c>raft.founders = none</c>.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -88,8 +88,8 @@ public sealed class BootstrapSpecs : IAsyncLifetime, IAsyncDisposable
 
     private RaftGroupsExtension Groups(int host) => RaftGroups.Get(_shop[host].GetRequiredService<ActorSystem>());
 
-    private Task<Cli> Bootstrap(params string[] more) =>
-        Cli.Run(["bootstrap", "--nodes", _shop.Root(), "--token", "admin", "--timeout", "4m", .. more]);
+    private Task<CliRun> Bootstrap(params string[] more) =>
+        CliRun.Run(["bootstrap", "--nodes", _shop.Root(), "--token", "admin", "--timeout", "4m", .. more]);
 
     private async Task<HealthStatus> Health(int host, string tag) =>
         (await _shop[host].GetRequiredService<HealthCheckService>().CheckHealthAsync(one => one.Tags.Contains(tag)))

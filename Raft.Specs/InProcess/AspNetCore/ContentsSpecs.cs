@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The lists that show what a group holds, and the orders for an effect.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

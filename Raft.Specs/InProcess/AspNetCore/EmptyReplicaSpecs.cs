@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>
 /// The first host lists only itself. It has an empty replica of <c>bank-2</c>, which was restored on the second.
@@ -17,7 +17,7 @@ public sealed class EmptyReplicaSpecs
         await bank.Lose(0);
         await bank.Offline(0, "restore", bank.File, "--group", "bank-1");
         await bank.Offline(0, "restore", bank.File, "--group", "bank-3");
-        var restored = await Cli.Run(
+        var restored = await CliRun.Run(
             "restore", bank.File, "--group", "bank-2", "--members", $"n1={bank.AddressOf(1)}", "--config",
             bank.Shop.Settings, "--set", "raft:node=n1", "--set", $"raft:members:n1={bank.AddressOf(1)}", "--data",
             bank.Shop.Data(1));
@@ -26,7 +26,8 @@ public sealed class EmptyReplicaSpecs
 
         var ofBoth = await Wait.For(
             "all shards have a leader",
-            () => Cli.RunPatiently("status", "--nodes", $"{bank.Shop.Root(0)},{bank.Shop.Root(1)}", "--token", "admin"),
+            () => CliRun.RunPatiently(
+                "status", "--nodes", $"{bank.Shop.Root(0)},{bank.Shop.Root(1)}", "--token", "admin"),
             status => status.Code == 0);
         Assert.Contains("The shard serves, but a host looks for it on n0", ofBoth.Error);
         Assert.DoesNotContain("not-founded", ofBoth.Error);

@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The raft command operates the groups of an application, without its code.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -40,7 +40,7 @@ public sealed class GroupCommandSpecs
             "the leader misses n2", () => Run(shop, "status"), result => result.Error.Contains("[member-silent] n2"));
         var command = status.Error.Split('\n').Single(line => line.Contains(" remove n2 "))
             .Replace("--token TOKEN", "--token admin", StringComparison.Ordinal).Split(' ');
-        var removed = await Cli.Run([.. command.SkipWhile(word => word != "remove")]);
+        var removed = await CliRun.Run([.. command.SkipWhile(word => word != "remove")]);
 
         Assert.Equal(0, status.Code);
         Assert.Contains("critical [no-spare-voter]", status.Error, StringComparison.Ordinal);
@@ -78,8 +78,8 @@ public sealed class GroupCommandSpecs
         await shop.Stop();
         Directory.Move(shop.Data(0), $"{shop.Data(0)}-old");
 
-        var verified = await Cli.Run("verify", file);
-        var misspelt = await Cli.Run(
+        var verified = await CliRun.Run("verify", file);
+        var misspelt = await CliRun.Run(
             "restore", file, "--config", shop.Settings, "--group", "order", "--set", "raft:node=n0",
             "--data", shop.Data(0));
         var restored = await shop.Offline(0, "restore", file);
@@ -122,8 +122,8 @@ public sealed class GroupCommandSpecs
         await File.WriteAllTextAsync(conf, "raft { node = n0, members.n0 = \"127.0.0.1:9001\" }");
 
         var log = await shop.Offline(0, "log");
-        var asStore = await Cli.Run("log", "--config", conf, "--data", shop.Folder);
-        var withoutGroup = await Cli.Run("log", "--config", shop.Settings);
+        var asStore = await CliRun.Run("log", "--config", conf, "--data", shop.Folder);
+        var withoutGroup = await CliRun.Run("log", "--config", shop.Settings);
         var moved = await shop.Offline(0, "move");
         var recovered = await shop.Offline(0, "recover", "--yes");
         await shop.Start();
@@ -149,7 +149,7 @@ public sealed class GroupCommandSpecs
 
         async Task Says(string text, params string[] arguments)
         {
-            var result = await Cli.Run([.. arguments, "--nodes", shop.Root(), "--timeout", "60s"]);
+            var result = await CliRun.Run([.. arguments, "--nodes", shop.Root(), "--timeout", "60s"]);
             Assert.True(result.Code == 2 && result.Error.Contains(text, StringComparison.Ordinal), $"{result}");
         }
     }
@@ -159,7 +159,7 @@ public sealed class GroupCommandSpecs
     {
         await using var shop = await new ShopCluster().Start();
 
-        var result = await Cli.Run(
+        var result = await CliRun.Run(
             "status", "--group", "orders", "--timeout", "60s", "--nodes", shop.Root().Replace("http:", "https:"));
 
         Assert.Contains("http://", result.Error, StringComparison.Ordinal);
@@ -177,14 +177,15 @@ public sealed class GroupCommandSpecs
 
         for (var round = 0; round < 2; round++)
         {
-            var result = await Wait.For("the add times out", () => Cli.Run(add), one => one.Error.Contains("To undo"));
+            var result =
+                await Wait.For("the add times out", () => CliRun.Run(add), one => one.Error.Contains("To undo"));
             Assert.Matches("with raft:join=true, .* remove n9", result.Error);
         }
     }
 
-    private static IEnumerable<string> Column(Cli result, int column) =>
+    private static IEnumerable<string> Column(CliRun result, int column) =>
         result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t')[column]);
 
-    private static Task<Cli> Run(ShopCluster shop, string verb) =>
-        Cli.RunPatiently(verb, "--nodes", shop.Root(), "--group", shop.Name, "--token", "admin");
+    private static Task<CliRun> Run(ShopCluster shop, string verb) =>
+        CliRun.RunPatiently(verb, "--nodes", shop.Root(), "--group", shop.Name, "--token", "admin");
 }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>Keeps what <c>MapRaft</c> logs.</summary>
 internal sealed class LogLines : ILoggerProvider, ILogger

@@ -5,9 +5,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Timeouts;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary><c>MapRaft</c> beside the middleware of a real application.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -139,10 +139,11 @@ public sealed class MiddlewareSpecs
         };
         await shop.Start(0);
 
-        var result = await Cli.Run("status", "--nodes", shop.Root(), "--group", "orders", "--timeout", "60s");
+        var result = await CliRun.Run("status", "--nodes", shop.Root(), "--group", "orders", "--timeout", "60s");
 
         Assert.Equal(
-            new Cli(2, "", $"raft: {shop.Root()} redirects to HTTPS: use https://127.0.0.1:8443/ops/raft\n"), result);
+            new CliRun(
+                2, "", $"raft: {shop.Root()} redirects to HTTPS: use https://127.0.0.1:8443/ops/raft\n"), result);
     }
 
     [Fact]

@@ -5,10 +5,10 @@ using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
-using Raft.Specs.Host;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>One shard is restored while the hosts run.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -36,7 +36,7 @@ public sealed class OneShardRestoreSpecs
         await bank.Settled(0, 1, 2);
         Assert.Empty(DisksOf(bank).Intersect(before));
         Assert.Same(others, bank.Groups(2)[0]);
-        var former = await Cli.Run(
+        var former = await CliRun.Run(
             "log", "--config", bank.Shop.Settings, "--group", "bank-2", "--set", "raft:node=n1", "--data",
             (string)done["setAside"]!["n1"]!);
         Assert.Contains("100", former.Output);

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.AspNetCore;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>Who may use the routes of <c>MapRaft</c>.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>A shard has moved to another host, and the host with its old copy is recovered.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The restore of one shard says what goes back, and can be undone.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,7 +1,7 @@
 using Raft.AspNetCore;
 using Raft.Host.Api;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The advice for a set, where it differs from that for a group.</summary>
 public sealed class SetAdviceSpecs

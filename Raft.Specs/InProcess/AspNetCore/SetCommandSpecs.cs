@@ -1,8 +1,8 @@
 using System.Net;
 using Raft.Actors;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>An operator uses the raft command on a set of shards.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -20,7 +20,7 @@ public sealed class SetCommandSpecs
             await bank.Online(0, "backup", folder, "--keep", "2");
         using var answer = await bank.Shop.Send("GET", "/sets/bank/v1/backup");
         await File.WriteAllBytesAsync(bank.File, await answer.Content.ReadAsByteArrayAsync());
-        Assert.Contains("valid backup of all 3 shards of bank", (await Cli.Run("verify", bank.File)).Output);
+        Assert.Contains("valid backup of all 3 shards of bank", (await CliRun.Run("verify", bank.File)).Output);
 
         await bank.Groups(0)[2].Stop();
         Assert.Contains("bank-3 has none", (await bank.Online(3, "backup", folder, "--keep", "1")).Error);

@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>One command changes the hosts of all shards.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -47,7 +47,7 @@ public sealed class SetGrowthSpecs
         await bank.Settled(0, 2, 3);
         using var ofGuest = await bank.Shop.Send("GET", "/sets/bank/v1/status", "viewer", node: 1);
         Assert.Contains("3 of 3 shards have a leader", await ofGuest.Content.ReadAsStringAsync());
-        await Cli.RunPatiently(
+        await CliRun.RunPatiently(
             "backup", bank.File, "--nodes", $"{bank.Shop.Root(1)},{bank.Shop.Root(3)}", "--token", "admin");
         Assert.True(File.Exists(bank.File));
 

@@ -1,8 +1,8 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>The raft command restores or recovers a set in the folder of a stopped host.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using Raft.Actors.Protocol;
 using Raft.AspNetCore;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>What the open pages of a group ask of its other members.</summary>
 public sealed class SharedPollSpecs

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Persistence;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 [RaftType("order")] public sealed record PlaceOrder(string Id, int Seats, bool Ships = false) : IRaftCommand;
 

@@ -15,9 +15,9 @@ using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Persistence;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore;
 
 /// <summary>
 /// Web applications in this process, each with a node of the group <c>orders</c> or of a journal. They call
@@ -158,13 +158,14 @@ internal sealed class ShopCluster : IAsyncDisposable
     }
 
     /// <summary>Runs the raft command against one application, until it succeeds.</summary>
-    public Task<Cli> Raft(int node, params string[] arguments) => Wait.For(
+    public Task<CliRun> Raft(int node, params string[] arguments) => Wait.For(
         $"raft {arguments[0]} succeeds",
-        () => Cli.Run([.. arguments, "--nodes", Root(node), "--group", Name, "--token", "admin", "--timeout", "30s"]),
+        () => CliRun.Run(
+            [.. arguments, "--nodes", Root(node), "--group", Name, "--token", "admin", "--timeout", "30s"]),
         result => result.Code is 0 or 2 && !result.Output.Contains("no answer", StringComparison.Ordinal));
 
     /// <summary>Runs the raft command on the folder of a stopped node.</summary>
-    public Task<Cli> Offline(int node, params string[] arguments) => Cli.Run(
+    public Task<CliRun> Offline(int node, params string[] arguments) => CliRun.Run(
         [.. arguments, "--config", Settings, "--group", Name, "--set", $"raft:node=n{node}", "--data", Data(node)]);
 
     /// <summary>Lets a new persistent actor handle some messages.</summary>

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Fixtures;
 
 /// <summary>A state whose size is the last command. A query returns that size.</summary>
 /// <param name="applies">Called in each command, or null.</param>

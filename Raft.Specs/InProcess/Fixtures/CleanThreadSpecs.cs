@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Actor.Internal;
 using Akka.TestKit.Xunit2;
 
-namespace Raft.Specs.Library;
+namespace Raft.Specs.InProcess.Fixtures;
 
 /// <summary>A spec with Akka's TestKit leaves nothing on its thread.</summary>
 public sealed class CleanThreadSpecs

@@ -4,10 +4,9 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Embedding;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Fixtures;
 
 /// <summary>
 /// The fixture for real actor systems in this process: with Akka.Remote and real files, in real time. They begin

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Fixtures;
 
 /// <summary>Forwards the connections to a port.</summary>
 internal sealed class Relay : IAsyncDisposable

@@ -4,11 +4,12 @@ using Raft.Actors.Client;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>The end of a replica.</summary>
 public sealed class DeleteSpecs

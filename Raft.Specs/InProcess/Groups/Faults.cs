@@ -6,17 +6,17 @@ using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
-using Raft.Specs.Embedding.Machines;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>A problem that has been caused.</summary>
-/// <param name="Digest">A node that will know of it.</param>
+/// <param name="Witness">A node that will know of it.</param>
 /// <param name="Member">The node that has it, or null for the whole group.</param>
 /// <param name="Cure">Does what its remedy says.</param>
-internal sealed record Fault(TestNode Digest, TestNode? Member, Action<GroupProblem> Cure);
+internal sealed record Fault(TestNode Witness, TestNode? Member, Action<GroupProblem> Cure);
 
 /// <summary>Causes each kind of problem.</summary>
 internal static class Faults

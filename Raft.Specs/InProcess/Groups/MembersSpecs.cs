@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>
 /// An application that embeds the library changes the members. In real time: see <see cref="DiskNode"/>.

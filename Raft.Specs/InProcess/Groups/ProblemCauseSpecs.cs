@@ -3,10 +3,10 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>The list of problems names what will stop a group, and the cause in place of its consequence.</summary>
 public sealed class ProblemCauseSpecs

@@ -11,10 +11,10 @@ using Raft.Host.Api;
 using Raft.Host.Cli;
 using Raft.Host.Client;
 using Raft.Host.Http;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>
 /// Each kind of problem is caused, seen in all places that report problems, and cured as its remedy says. The cases
@@ -42,7 +42,7 @@ public sealed class ProblemSpecs : IDisposable
 
         ward.Cluster.AdvanceUntil(() => Find(fault, code) is not null, what: code);
         var problem = Find(fault, code)!;
-        AssertSeenEverywhere(ward, fault.Digest, problem);
+        AssertSeenEverywhere(ward, fault.Witness, problem);
 
         fault.Cure(problem);
 
@@ -97,9 +97,9 @@ public sealed class ProblemSpecs : IDisposable
     {
         using var ward = new Ward("private");
         var fault = Faults.Cause(ProblemCode.EffectsFailing, ward);
-        ward.Cluster.AdvanceUntil(() => fault.Digest.Group().Problems().Count > 0);
+        ward.Cluster.AdvanceUntil(() => fault.Witness.Group().Problems().Count > 0);
 
-        var problems = fault.Digest.Group().Problems();
+        var problems = fault.Witness.Group().Problems();
 
         Assert.Contains(Faults.Secret, GroupProblemBody.Of(problems, withDetail: true)[0].Message);
         Assert.DoesNotContain(Faults.Secret, $"{GroupProblemBody.Of(problems, withDetail: false)[0]}");
@@ -117,7 +117,7 @@ public sealed class ProblemSpecs : IDisposable
         Assert.Equal(
             [
                 ("no-leader", null),
-                .. ward.Cluster.Nodes.Except([fault.Digest]).Select(node => ("member-silent", (string?)node.Name)),
+                .. ward.Cluster.Nodes.Except([fault.Witness]).Select(node => ("member-silent", (string?)node.Name)),
             ],
             problems.Select(problem => (problem.Code, problem.Member)));
     }
@@ -170,12 +170,12 @@ public sealed class ProblemSpecs : IDisposable
             ProblemCode.MemberSilent, Assert.Single(health.Known(group.Settings, cannotServe: false).Symptoms).Code);
     }
 
-    private static GroupProblem? Find(Fault fault, string code) => fault.Digest.Group().Problems()
+    private static GroupProblem? Find(Fault fault, string code) => fault.Witness.Group().Problems()
         .FirstOrDefault(problem => problem.Code.Name() == code && problem.Member?.Value == fault.Member?.Name);
 
-    private void AssertSeenEverywhere(Ward ward, TestNode digest, GroupProblem problem)
+    private void AssertSeenEverywhere(Ward ward, TestNode witness, GroupProblem problem)
     {
-        var (group, code) = (digest.Group(), problem.Code.Name());
+        var (group, code) = (witness.Group(), problem.Code.Name());
         var status = OverTheWire(group.KnownStatus());
         var isUnready = GroupProblems.Blocking(status.Node, group.Problems()).Any();
         Assert.True(isUnready || problem.Member != status.Node || !problem.Code.StopsServing());
@@ -193,7 +193,7 @@ public sealed class ProblemSpecs : IDisposable
             ProbesApi.ReasonOf(status, QueryCollection.Empty) is not null);
 
         Assert.Contains(
-            $"raft_problems{{group=\"{ward.Group}\",node=\"{digest.Name}\",code=\"{code}\","
+            $"raft_problems{{group=\"{ward.Group}\",node=\"{witness.Name}\",code=\"{code}\","
             + $"severity=\"{problem.Severity}\",member=\"{problem.Member}\"}} 1\n",
             _metrics.Render(), StringComparison.Ordinal);
 

@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>Causes the problems of a faulty release.</summary>
 internal static class ReleaseFaults
@@ -16,7 +16,7 @@ internal static class ReleaseFaults
         var fault = Deploy(ward, 1, () => new Cafe.Successor(10, sum => 1 / (sum - 10)));
         var client = ClientOf(ward.Cluster.WaitForLeader());
         Assert.Throws<CommandFailedException>(() => ward.Cluster.Wait(client.RehearseActivation(2)));
-        return new(fault.Digest, null, _ =>
+        return new(fault.Witness, null, _ =>
         {
             ward.Cluster.Wait(client.Send(new Cafe.Sell()));
             ward.Cluster.Wait(client.RehearseActivation(2));

@@ -1,7 +1,7 @@
 using Raft.Actors;
 using Raft.Actors.Security;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>Causes the problems of a node that is set up badly.</summary>
 internal static class SettingFaults

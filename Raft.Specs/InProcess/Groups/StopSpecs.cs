@@ -2,9 +2,10 @@ using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Node;
+using Raft.Specs.InProcess.Runtime.Storage;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>
 /// An application continues after its node or its actor system has stopped. In real time: see <see cref="DiskNode"/>.
@@ -34,7 +35,7 @@ public sealed class StopSpecs : IAsyncLifetime
         var machine = new KeyValueMachine();
         var second = groups.Start("disk", first.Settings, () => machine);
         Assert.IsType<ReadAnswer.Value>(await second.Client.Barrier(DiskNode.MaxWait));
-        Assert.Equal("1", Library.Node.KeyValues.ContentOf(machine)["x"]);
+        Assert.Equal("1", KeyValues.ContentOf(machine)["x"]);
         Assert.True(await second.Leadership.WaitUntilLeader(DiskNode.MaxWait));
     }
 
@@ -43,10 +44,10 @@ public sealed class StopSpecs : IAsyncLifetime
     {
         _node.Start("snapshots.connection-string = \"\"");
         var client = _node.Group.Client;
-        var early = client.Execute(Library.Node.KeyValues.Put("x", "1"), Hour);
+        var early = client.Execute(KeyValues.Put("x", "1"), Hour);
         var reason = $"this node has stopped: {await _node.ReasonOfEnd()}";
 
-        var late = client.Execute(Library.Node.KeyValues.Put("x", "1"), Hour);
+        var late = client.Execute(KeyValues.Put("x", "1"), Hour);
         Assert.Equal(new CommandAnswer.NotCommitted(reason), await early.WaitAsync(DiskNode.MaxWait));
         Assert.Equal(new CommandAnswer.NotCommitted(reason), await late.WaitAsync(DiskNode.MaxWait));
         Assert.Equal(new ReadAnswer.Unavailable(reason), await client.Barrier(Hour).WaitAsync(DiskNode.MaxWait));

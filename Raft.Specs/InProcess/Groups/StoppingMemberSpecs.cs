@@ -1,10 +1,11 @@
 using Akka;
 using Akka.Actor;
 using Raft.Actors;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>Members whose processes have begun to stop, in virtual time.</summary>
 public sealed class StoppingMemberSpecs

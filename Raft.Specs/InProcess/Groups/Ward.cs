@@ -5,7 +5,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Cli;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>A group in virtual time that can be made ill, and an operator who types the commands of remedies.</summary>
 /// <param name="group">The group's name. Metrics are global, so each spec needs its own.</param>

@@ -2,10 +2,11 @@ using System.Diagnostics;
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
+using Raft.Specs.InProcess.Fixtures;
 using Xunit.Abstractions;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>Each of these specs runs in a process of its own, because it needs the heap or the thread pool.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,7 +1,7 @@
 using Raft.Actors.Hosting;
-using Raft.Specs.Embedding.Backups;
+using Raft.Specs.InProcess.Groups.Backups;
 
-namespace Raft.Specs.Embedding.Problems;
+namespace Raft.Specs.InProcess.Groups;
 
 /// <summary>Causes the problems of the work that runs beside a node.</summary>
 internal static class WorkFaults

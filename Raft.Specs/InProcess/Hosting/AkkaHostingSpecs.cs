@@ -12,11 +12,12 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Samples;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 using NetHost = Microsoft.Extensions.Hosting.Host;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>Groups in an actor system of Akka.Hosting.</summary>
 public sealed class AkkaHostingSpecs : IDisposable

@@ -15,13 +15,13 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Embedding.Machines;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
-using Shop;
+using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
+using Shop;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>A host with a node always ends, and ends well, also if it cannot start.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -5,11 +5,12 @@ using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.Pure.Typed;
+using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>An edited handler in a host with real files. It changes the past of one of two shards.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

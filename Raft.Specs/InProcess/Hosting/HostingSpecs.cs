@@ -14,7 +14,7 @@ using Raft.Actors.Replicated;
 using Shop;
 using NetHost = Microsoft.Extensions.Hosting.Host;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>Raft groups as services of a .NET host.</summary>
 public sealed class HostingSpecs : IDisposable

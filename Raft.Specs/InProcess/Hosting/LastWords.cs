@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>A service that writes while its host stops it.</summary>
 internal sealed class LastWords : IHostedService

@@ -12,10 +12,10 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Remoting;
 using Raft.Persistence;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>A node starts, serves and stops with its application alike, whichever call has added it.</summary>
 public sealed class LifecycleSpecs : IDisposable

@@ -10,11 +10,11 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>The address to listen on and mutual TLS, as keys of a group's section.</summary>
 public sealed class PeerKeysSpecs : IDisposable

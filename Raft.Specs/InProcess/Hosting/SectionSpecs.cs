@@ -9,16 +9,17 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Node;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 using NetHost = Microsoft.Extensions.Hosting.Host;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting;
 
 /// <summary>The settings of hosted groups: complete, strict, and each group's own.</summary>
 public sealed class SectionSpecs : IDisposable
 {
-    private static readonly TimeSpan MaxWait = Library.Groups.GroupHosts.MaxWait;
+    private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     private readonly TempFolder _folder = TempFolder.Create("section");
     private readonly int _port = FreePort.Next();

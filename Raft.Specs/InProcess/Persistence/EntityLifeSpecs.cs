@@ -4,7 +4,7 @@ using Raft.Persistence;
 using Raft.Persistence.Machine;
 using Raft.Testing;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>Persistent actors whose id is forgotten, on three nodes in virtual time.</summary>
 public sealed class EntityLifeSpecs : IDisposable

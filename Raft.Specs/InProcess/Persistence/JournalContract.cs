@@ -4,9 +4,9 @@ using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using static Raft.Specs.Library.PersistentActors.JournalProbe;
+using static Raft.Specs.InProcess.Persistence.JournalProbe;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 public sealed class ContractOfOneNodeSpecs(JournalSystems systems) : JournalContract(systems)
 {

@@ -7,7 +7,7 @@ using Raft.Persistence;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>What the replicated journal promises beyond the contract, on three nodes in virtual time.</summary>
 public sealed class JournalGuaranteeSpecs : IDisposable

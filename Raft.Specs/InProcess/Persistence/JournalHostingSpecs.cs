@@ -14,10 +14,10 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Persistence;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>The replicated journal in a .NET host, from its first start to a restore.</summary>
 public sealed class JournalHostingSpecs : IAsyncLifetime

@@ -5,7 +5,7 @@ using Akka.Streams.Dsl;
 using Raft.Persistence;
 using Raft.Persistence.Machine;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>Large and unusual input for the replicated journal, on real threads.</summary>
 public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<JournalSystems>
@@ -123,7 +123,7 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     public async Task Writes_are_serialized_only_while_there_is_room_for_them()
     {
         var (pending, prepared, stored) =
-            (new WriteThrottle(100, TimeProvider.System), 0, new TaskCompletionSource<int>());
+            (new ByteThrottle(100, TimeProvider.System), 0, new TaskCompletionSource<int>());
 
         var writes = Enumerable.Range(0, 9).Select(_ => pending.Use(() => (++prepared, 40), _ => stored.Task)).ToList();
 

@@ -6,7 +6,7 @@ using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using Raft.Actors.Timing;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>
 /// Speaks to the default plug-ins of an actor system as a persistent actor does, in real or virtual time.

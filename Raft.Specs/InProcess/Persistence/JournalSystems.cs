@@ -5,15 +5,14 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Serialization;
 using Raft.Persistence;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>Actor systems with plain HOCON, on real files.</summary>
 public sealed class JournalSystems : IAsyncLifetime
 {
-    private const string Here = "Raft.Specs.Library.PersistentActors";
+    private const string Here = "Raft.Specs.InProcess.Persistence";
 
     private const string Adapters = $$"""
         event-adapters.words = "{{Here}}.WordsAdapter, Raft.Specs"

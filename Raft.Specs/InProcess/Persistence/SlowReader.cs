@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Akka.Persistence.Query;
 using Reactive.Streams;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>The end of a stream. It demands exactly what a spec takes.</summary>
 internal sealed class SlowReader : ISubscriber<EventEnvelope>

@@ -9,9 +9,9 @@ using Microsoft.Data.Sqlite;
 using Npgsql;
 using Raft.Actors.Configuration;
 using Raft.Persistence;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.PersistentActors;
+namespace Raft.Specs.InProcess.Persistence;
 
 /// <summary>Akka.Persistence.Sql itself writes each source, and reads each target.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

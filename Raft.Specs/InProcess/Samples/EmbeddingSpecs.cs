@@ -8,13 +8,14 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 using Balance = Shop.Mutable.Balance;
 using BalanceOf = Shop.Mutable.BalanceOf;
 using Bank = Shop.Mutable.Bank;
 using Deposit = Shop.Mutable.Deposit;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Samples;
 
 /// <summary>Raft in the ActorSystem of an application.</summary>
 public sealed class EmbeddingSpecs : IDisposable
@@ -37,10 +38,10 @@ public sealed class EmbeddingSpecs : IDisposable
     [Fact]
     public void All_code_in_the_documents_of_the_library_is_compiled()
     {
-        var code = Tidy.Repository.Files("Raft.Specs/InProcess", ".cs")
-            .Concat(Tidy.Repository.Files("Raft.Actors/samples", ".cs")).Select(file => Plain(file.Lines)).ToList();
-        var blocks = Tidy.Repository.Files("Raft.Actors", ".md")
-            .Concat(Tidy.Repository.Files("Raft.Specs/TestKit", ".md"))
+        var code = Repository.Files("Raft.Specs/InProcess", ".cs")
+            .Concat(Repository.Files("Raft.Actors/samples", ".cs")).Select(file => Plain(file.Lines)).ToList();
+        var blocks = Repository.Files("Raft.Actors", ".md")
+            .Concat(Repository.Files("Raft.Specs/TestKit", ".md"))
             .Where(page => page.Path != "Raft.Actors/DESIGN.md")
             .SelectMany(page => Plain(page.Lines).Split("```csharp\n").Skip(1)).Select(rest => rest.Split("\n```")[0])
             .ToList();
@@ -84,7 +85,7 @@ public sealed class EmbeddingSpecs : IDisposable
     {
         Assert.Contains(
             $"```csharp\n{Text("ExclusiveWork.cs")}```\n", Document("docs/lease.md"), StringComparison.Ordinal);
-        var lease = await File.ReadAllTextAsync(Path.Combine(Tidy.Repository.Root, "hocon", "lease.conf"));
+        var lease = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "hocon", "lease.conf"));
         using var system = ActorSystem.Create("theirs", Theirs("own") + $"raft {{ {Node("a")} }}\n" + lease);
         RaftGroups.Get(system).Start("leases", () => new ContainerMachine());
         var worked = 0;
@@ -183,11 +184,11 @@ public sealed class EmbeddingSpecs : IDisposable
 
     /// <summary>A document of Raft.Actors.</summary>
     internal static string Document(string path) =>
-        File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Actors", path)).ReplaceLineEndings("\n");
+        File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", path)).ReplaceLineEndings("\n");
 
     /// <summary>A sample that a document includes.</summary>
     internal static string Text(string file) =>
-        File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "InProcess", "Samples", file))
+        File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "InProcess", "Samples", file))
             .ReplaceLineEndings("\n");
 
     private static string Node(string name) => $"node = {name}, members {{ {name} = \"127.0.0.1:9101\" }}";

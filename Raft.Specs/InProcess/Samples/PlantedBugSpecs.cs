@@ -1,8 +1,9 @@
 using System.Runtime.Loader;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Verbs;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Samples;
 
 /// <summary>The sample in the README of Raft.TestKit finds bugs in a state machine.</summary>
 public sealed class PlantedBugSpecs
@@ -11,7 +12,7 @@ public sealed class PlantedBugSpecs
     public void The_sample_in_the_readme_is_compiled_here()
     {
         var sample = EmbeddingSpecs.Text("BankSpecs.cs");
-        var readme = File.ReadAllText(Path.Combine(Tidy.Repository.Root, "Raft.Specs", "TestKit", "README.md"));
+        var readme = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "TestKit", "README.md"));
 
         Assert.Contains($"```csharp\n{sample}```\n", readme.ReplaceLineEndings("\n"), StringComparison.Ordinal);
     }

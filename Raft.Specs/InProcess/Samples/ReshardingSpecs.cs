@@ -4,13 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 using Shop.Resharding;
 using NewBank = Shop.Resharding.Bank;
 using OldBank = Shop.Bank;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Samples;
 
 /// <summary>The steps of resharding.md, on one host.</summary>
 public sealed class ReshardingSpecs : IDisposable

@@ -1,8 +1,8 @@
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
 using Shop;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Samples;
 
 /// <summary>The state machine of the documents whose state is in a database, in a node with real files.</summary>
 public sealed class VisitsSpecs : IAsyncLifetime

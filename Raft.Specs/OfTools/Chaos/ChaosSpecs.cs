@@ -1,6 +1,8 @@
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>Real processes under load, while they crash, pause, lose connections and have a full disk.</summary>
 public sealed class ChaosSpecs(ITestOutputHelper output)
@@ -23,6 +25,6 @@ public sealed class ChaosSpecs(ITestOutputHelper output)
             output.WriteLine(line);
         Assert.Equal(0, report.ExitCode);
         Assert.True(report.Faults.Values.Sum() >= 3, "there were too few faults");
-        Assert.True(report.History.Count(Simulation.Linearizability.Outcome.Ok) > 20, "there were too few operations");
+        Assert.True(report.History.Count(Outcome.Ok) > 20, "there were too few operations");
     }
 }

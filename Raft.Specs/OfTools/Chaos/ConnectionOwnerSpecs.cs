@@ -1,4 +1,6 @@
-namespace Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
+
+namespace Raft.Specs.OfTools.Chaos;
 
 public sealed class ConnectionOwnerSpecs
 {

@@ -2,9 +2,10 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>
 /// Kills a single node with <c>kill -9</c> again and again, while clients write. Its state rests on the disk, and it

@@ -1,6 +1,6 @@
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>A real process that is killed again and again while its state moves to the disk.</summary>
 public sealed class KillSpecs(ITestOutputHelper output)

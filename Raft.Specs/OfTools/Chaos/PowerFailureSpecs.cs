@@ -1,8 +1,8 @@
-using Raft.Specs.Chaos.Power;
 using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Chaos.Power;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>A sample of <c>./raft chaos --power-failures</c>. The nightly run checks each point many times.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

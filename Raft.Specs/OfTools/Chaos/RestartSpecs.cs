@@ -1,6 +1,7 @@
+using Raft.Specs.Tools.Chaos;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>A rolling restart of three real processes under load.</summary>
 public sealed class RestartSpecs(ITestOutputHelper output)

@@ -1,6 +1,7 @@
+using Raft.Specs.Tools.Chaos;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.OfTools.Chaos;
 
 /// <summary>An Akka.Cluster of real processes that is split into two sides.</summary>
 public sealed class SplitSpecs(ITestOutputHelper output)

@@ -1,4 +1,6 @@
-namespace Raft.Specs.Measure;
+using Raft.Specs.Tools.Measure;
+
+namespace Raft.Specs.OfTools.Measure;
 
 /// <summary>
 /// The same as <c>./raft measure catch-up</c>, with a tenth of the size, so that each run can include it.

@@ -1,4 +1,6 @@
-namespace Raft.Specs.Measure;
+using Raft.Specs.Tools.Measure;
+
+namespace Raft.Specs.OfTools.Measure;
 
 /// <summary>The measured steps of <c>./raft measure steps</c> do real work.</summary>
 public sealed class WriteStepsSpecs : IDisposable

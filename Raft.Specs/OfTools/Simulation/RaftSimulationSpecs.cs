@@ -5,7 +5,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Testing;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.OfTools.Simulation;
 
 /// <summary>The simulation finds the usual mistakes in state machines, and its message names the broken rule.</summary>
 public sealed class RaftSimulationSpecs : TestKit

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.OfTools.Simulation;
 
 public class SeedSpecs
 {
@@ -24,7 +24,7 @@ public class SeedSpecs
     private static byte[] TraceOfAnotherProcess(int seed)
     {
         var start = new ProcessStartInfo(
-            "dotnet", [typeof(Tools.Program).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
+            "dotnet", [typeof(Program).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
         {
             RedirectStandardOutput = true,
         };

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Raft.Specs.Processes;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>The script <c>raft</c> in a small clone, with a <c>dotnet</c> that only notes its arguments.</summary>
 public sealed class BuildScriptSpecs : IDisposable

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Raft.Specs.Released;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>What differs between a commit and the working tree, according to git.</summary>
 /// <param name="root">The folder of the repository.</param>

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>A clean checkout with a release and two later commits.</summary>
 public sealed class ChangedFilesSpecs : IDisposable

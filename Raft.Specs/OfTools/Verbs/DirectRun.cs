@@ -2,7 +2,7 @@ using System.Reflection;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>
 /// Runs quick specs with xunit in this process, for <c>.ci/wine</c>: <c>dotnet test</c> crashes under Wine 8.

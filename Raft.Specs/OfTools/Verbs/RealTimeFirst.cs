@@ -1,8 +1,8 @@
 using Xunit.Abstractions;
 
-[assembly: TestCollectionOrderer("Raft.Specs.Verbs.RealTimeFirst", "Raft.Specs")]
+[assembly: TestCollectionOrderer("Raft.Specs.OfTools.Verbs.RealTimeFirst", "Raft.Specs")]
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>
 /// Runs the specs that wait for processes first. They need little processor time, so they run well together. The specs
@@ -14,8 +14,8 @@ public sealed class RealTimeFirst : ITestCollectionOrderer
     // Parts of the names of collections. A class without a collection has one with its full name.
     private static readonly string[] Order =
     [
-        "processes", "Raft.Specs.Docs.", "Raft.Specs.Chaos.", "Raft.Specs.Released.", "Raft.Specs.Processes.",
-        "Raft.Specs.Measure.", "Raft.Specs.Simulation.Mutants.",
+        "processes", "Raft.Specs.Rules.Docs.", "Raft.Specs.OfTools.Chaos.", "Raft.Specs.Released.",
+        "Raft.Specs.Processes.", "Raft.Specs.OfTools.Measure.", "Raft.Specs.OfTools.Simulation.Mutants.",
     ];
 
     /// <inheritdoc/>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Xml.Linq;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>The results of a run of the specs, from the file that <c>dotnet test</c> writes.</summary>
 internal sealed class TestReport
@@ -61,7 +61,7 @@ internal sealed class TestReport
         "The slowest specs:", .. Slowest(),
     ];
 
-    // Raft.Specs.Pure.Consensus.VotingSpecs is in Pure.
+    // Raft.Specs.Pure.Core.Consensus.VotingSpecs is in Pure.
     private static string AreaOf(string type) =>
         type.Split('.') is ["Raft", "Specs", var area, _, ..] ? area : "others";
 

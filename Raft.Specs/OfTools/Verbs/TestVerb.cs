@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Raft.Host.Output;
-using Raft.Specs.Processes;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Verbs;
 using Spectre.Console;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary><c>./raft test</c>: runs the specs, and prints the slowest ones and the number of failures.</summary>
 internal static class TestVerb

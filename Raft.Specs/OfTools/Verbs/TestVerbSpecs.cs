@@ -1,6 +1,6 @@
-using static Raft.Specs.Verbs.TestVerb;
+using static Raft.Specs.OfTools.Verbs.TestVerb;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 public sealed class TestVerbSpecs : IDisposable
 {

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using Raft.Host.Cli;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Verbs;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>The command lines of the tools.</summary>
 public sealed class ToolVerbSpecs
@@ -61,8 +62,8 @@ public sealed class ToolVerbSpecs
 
     [Fact]
     public async Task The_installed_program_says_that_a_tool_needs_a_clone() => Assert.Equal(
-        new Cli(2, "", "raft: simulate: needs a clone of the source; run ./raft simulate there\n"),
-        await Cli.Run("simulate", "--seeds", "3"));
+        new CliRun(2, "", "raft: simulate: needs a clone of the source; run ./raft simulate there\n"),
+        await CliRun.Run("simulate", "--seeds", "3"));
 
     private static ParseResult Parse(string typed) => CommandLine.Root([("", Program.Verbs())]).Parse(typed);
 }

@@ -1,7 +1,9 @@
-using Raft.Specs.Simulation.VirtualTime;
+using Raft.Specs.InProcess.Runtime.Node;
+using Raft.Specs.OfTools.Simulation.VirtualTime;
+using Raft.Specs.Tools.Verbs;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.OfTools.Verbs;
 
 /// <summary>
 /// <c>trace &lt;scenario&gt; &lt;seed&gt;</c>: prints the hash of a seed's trace. Specs compare it with that of their
@@ -15,7 +17,7 @@ internal static class TraceVerb
     {
         ["messaging"] = MessagingScenario.Play,
         ["persistence"] = PersistenceScenario.Play,
-        ["faults"] = Library.Node.RandomFaults.Play,
+        ["faults"] = RandomFaults.Play,
     };
 
     public static ToolVerb Create()

@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
-using Raft.Specs.Embedding.Admin;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.Tools.Fixtures;
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Specs.Processes.Browser;

@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
-using Raft.Specs.Host;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Browser;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using Raft.Specs.Embedding.Admin;
+using Raft.Specs.InProcess.AspNetCore;
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Specs.Processes.Browser;

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Processes.Browser;
 

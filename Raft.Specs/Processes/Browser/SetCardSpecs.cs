@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Raft.Specs.Embedding.Admin;
+using Raft.Specs.InProcess.AspNetCore;
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Specs.Processes.Browser;

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Browser;
 

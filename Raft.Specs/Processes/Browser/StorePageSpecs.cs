@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Browser;
 

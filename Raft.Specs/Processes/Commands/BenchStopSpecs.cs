@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 public sealed class BenchStopSpecs
 {

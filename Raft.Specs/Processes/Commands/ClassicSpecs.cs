@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>The course with a key-value store over sockets: the output of its client and its servers.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

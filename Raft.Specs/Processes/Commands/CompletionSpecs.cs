@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>The completion script in a real bash. It finds the program by the typed name.</summary>
 public sealed class CompletionSpecs : IDisposable
@@ -22,7 +22,7 @@ public sealed class CompletionSpecs : IDisposable
         File.WriteAllText(
             program, $"#!/bin/sh\nexec {TestedProgram.Quoted} \"$@\"\n");
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        File.WriteAllText(Path.Combine(_folder, "script"), (await Cli.Run("completion", "bash")).Output);
+        File.WriteAllText(Path.Combine(_folder, "script"), (await CliRun.Run("completion", "bash")).Output);
         var words = string.Join(' ', typed.Split(' ').Select(word => $"'{word}'"));
         var press = $"""
             source ./script

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text;
 using Raft.Host.Course.Controller;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>The walk-through of the course with a controller: five processes, and one datagram after another.</summary>
 public sealed class ControllerSpecs : IAsyncLifetime
@@ -51,7 +51,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
     {
         // If a node knows the leader over HTTP, it also answers its first datagram.
         await Until("the first node knows a leader", async () =>
-            (await Cli.Run("status", "--nodes", $"127.0.0.1:{_httpPorts[0]}")).Code == 0);
+            (await CliRun.Run("status", "--nodes", $"127.0.0.1:{_httpPorts[0]}")).Code == 0);
         Assert.DoesNotContain("null", await Ask(1, "LEADER_INFO", by: _patient), StringComparison.Ordinal);
 
         await AllAnswer();
@@ -89,7 +89,7 @@ public sealed class ControllerSpecs : IAsyncLifetime
         await Ask(first.Number, "RESTART");
         await Until("the first leader is back and follows",
             async () => await Ask(first.Number, "LEADER_INFO") == LeaderInfo(first.Number, third));
-        await Until("it has caught up", async () => (await Cli.Run(
+        await Until("it has caught up", async () => (await CliRun.Run(
             "get", "k3", "--consistency", "stale", "--nodes", $"127.0.0.1:{_httpPorts[first.Number - 1]}")).Output
             == "v3\n");
 
@@ -127,13 +127,13 @@ public sealed class ControllerSpecs : IAsyncLifetime
         Assert.Equal(0, (await Verb("shutdown", ["--to", $"Node{leader.Number}"])).Code);
         await Leader($"Node{leader.Number}");
         Assert.Contains("\tk1\tv1\n", (await Verb("retrieve", [])).Output, StringComparison.Ordinal);
-        Assert.Equal(3, (await Cli.Run(
+        Assert.Equal(3, (await CliRun.Run(
             ["controller", "leader-info", "--to", $"Node{leader.Number}", nodes[0], nodes[1], "--wait", "50ms"])).Code);
         Assert.Equal(0, (await Verb("restart", ["--to", $"Node{leader.Number}"])).Code);
         await Until("it is back", async () => (await Verb("leader-info", ["--to", $"Node{leader.Number}"])).Code == 0);
-        Assert.Equal(2, (await Cli.Run("controller")).Code);
+        Assert.Equal(2, (await CliRun.Run("controller")).Code);
 
-        Task<Cli> Verb(string verb, string[] arguments) => Cli.Run(["controller", verb, .. arguments, .. nodes]);
+        Task<CliRun> Verb(string verb, string[] arguments) => CliRun.Run(["controller", verb, .. arguments, .. nodes]);
     }
 
     private static int[] Ports() => [.. Enumerable.Range(0, Size).Select(_ => FreePort.Next())];

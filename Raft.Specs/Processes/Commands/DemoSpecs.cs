@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>The demo, on ports that a demo of the user does not need.</summary>
 public sealed partial class DemoSpecs : IAsyncLifetime
@@ -34,12 +34,12 @@ public sealed partial class DemoSpecs : IAsyncLifetime
     {
         await using var demo = Start(nodes);
         await demo.WaitForOutput("Ctrl-C stops all of them");
-        Assert.Equal(new Cli(0, "ana set to 4\n", ""), await Answer("set", "ana", "4", "--nodes", Nodes(nodes)));
+        Assert.Equal(new CliRun(0, "ana set to 4\n", ""), await Answer("set", "ana", "4", "--nodes", Nodes(nodes)));
 
         demo.Signal("TERM");
 
         Assert.Equal(0, await demo.Exit(MaxWait));
-        Assert.Equal(3, (await Cli.Run("get", "ana", "--nodes", Nodes(nodes))).Code);
+        Assert.Equal(3, (await CliRun.Run("get", "ana", "--nodes", Nodes(nodes))).Code);
 
         await using var again = Start(nodes);
         await again.WaitForOutput("Ctrl-C stops all of them");
@@ -70,15 +70,15 @@ public sealed partial class DemoSpecs : IAsyncLifetime
         await using var demo = HostProcess.StartWith(
             new() { ["PATH"] = dotnet }, "demo", "--nodes", "1", "--data", _data, "--port-offset", $"{_offset}");
         await demo.WaitForOutput("Ctrl-C stops all of them");
-        Assert.Equal(new Cli(0, "node-1 runs already\n", ""), await Order("resume"));
+        Assert.Equal(new CliRun(0, "node-1 runs already\n", ""), await Order("resume"));
 
-        Assert.Equal(new Cli(0, "node-1 is paused\n", ""), await Order("pause"));
-        Assert.Equal(3, (await Cli.Run("get", "ana", "--nodes", Nodes(1), "--timeout", "500ms")).Code);
+        Assert.Equal(new CliRun(0, "node-1 is paused\n", ""), await Order("pause"));
+        Assert.Equal(3, (await CliRun.Run("get", "ana", "--nodes", Nodes(1), "--timeout", "500ms")).Code);
 
-        Assert.Equal(new Cli(0, "node-1 is resumed\n", ""), await Order("resume"));
+        Assert.Equal(new CliRun(0, "node-1 is resumed\n", ""), await Order("resume"));
         Assert.Equal(0, (await Answer("set", "ana", "4", "--nodes", Nodes(1))).Code);
 
-        Task<Cli> Order(string order) => Cli.Run("demo", order, "node-1", "--data", _data);
+        Task<CliRun> Order(string order) => CliRun.Run("demo", order, "node-1", "--data", _data);
     }
 
     [Fact]
@@ -148,11 +148,11 @@ public sealed partial class DemoSpecs : IAsyncLifetime
         string.Join(',', Enumerable.Range(1, nodes).Select(n => $"127.0.0.1:{8000 + _offset + n}"));
 
     // Repeats the command without an answer in time. On a busy machine a leader may lose its leadership.
-    private static async Task<Cli> Answer(params string[] command)
+    private static async Task<CliRun> Answer(params string[] command)
     {
         const int noAnswer = 3;
-        var answer = new Cli(noAnswer, "", "");
-        await Wait.Until("a node answers", async () => (answer = await Cli.Run(command)).Code != noAnswer);
+        var answer = new CliRun(noAnswer, "", "");
+        await Wait.Until("a node answers", async () => (answer = await CliRun.Run(command)).Code != noAnswer);
         return answer;
     }
 

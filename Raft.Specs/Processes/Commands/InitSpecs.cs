@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>Starts a cluster with the files from <c>raft init</c>.</summary>
 public sealed class InitSpecs : IDisposable
@@ -21,7 +21,8 @@ public sealed class InitSpecs : IDisposable
         {
             await Elected([], "http");
             Assert.Equal(
-                new Cli(0, "ana set to 4\n", ""), await Cli.RunPatiently("set", "ana", "4", "--nodes", Urls("http")));
+                new CliRun(
+                    0, "ana set to 4\n", ""), await CliRun.RunPatiently("set", "ana", "4", "--nodes", Urls("http")));
         }
         finally
         {
@@ -41,8 +42,8 @@ public sealed class InitSpecs : IDisposable
             string[] reader = [.. known, "--token-file", Path.Combine(Out, "read.token")];
             await Elected(admin, "https");
 
-            Assert.Equal(new Cli(0, "ana set to 4\n", ""), await Run(["set", "ana", "4"], admin));
-            Assert.Equal(new Cli(0, "4\n", ""), await Run(["get", "ana"], reader));
+            Assert.Equal(new CliRun(0, "ana set to 4\n", ""), await Run(["set", "ana", "4"], admin));
+            Assert.Equal(new CliRun(0, "4\n", ""), await Run(["get", "ana"], reader));
             var watched = await Run(["watch", "--from", "1", "--count", "1"], reader);
             Assert.EndsWith("\tset\tana\t4\n", watched.Output, StringComparison.Ordinal);
             Assert.NotEqual(0, (await Run(["set", "ana", "8"], reader)).Code);
@@ -50,18 +51,18 @@ public sealed class InitSpecs : IDisposable
             Assert.NotEqual(0, (await Run(["get", "ana"], admin[2..])).Code);
             var files = Path.Combine(Out, "clients", "writer");
             string[] writer = [.. known, "--cert", files + ".pem", "--key", files + ".key"];
-            Assert.Equal(new Cli(0, "bo set to 1\n", ""), await Run(["set", "bo", "1"], writer));
+            Assert.Equal(new CliRun(0, "bo set to 1\n", ""), await Run(["set", "bo", "1"], writer));
             Assert.NotEqual(0, (await Run(["user", "list"], writer)).Code);
 
-            var written = await Cli.Run("init", "--add", "node-4=127.0.0.1", "--out", Out);
+            var written = await CliRun.Run("init", "--add", "node-4=127.0.0.1", "--out", Out);
             Assert.Equal((0, ""), (written.Code, written.Error));
             nodes.Add(HostProcess.Start(
                 "node", "--config", Path.Combine(Out, "node-4.conf"), "--data", Path.Combine(_folder, "data")));
             var add = written.Output.Trim().Split('\n')[^1].Trim().Split(' ')[1..];
             Assert.Equal(
-                new Cli(0, "node-4 added as voter\n", ""), await Run([.. add, "--timeout", "50s"], admin));
+                new CliRun(0, "node-4 added as voter\n", ""), await Run([.. add, "--timeout", "50s"], admin));
             await nodes[^1].WaitForOutput("listens:");           // a node can be a voter before it serves clients
-            Assert.Equal(new Cli(0, "4\n", ""), await Cli.RunPatiently(
+            Assert.Equal(new CliRun(0, "4\n", ""), await CliRun.RunPatiently(
                 ["get", "ana", "--nodes", $"https://127.0.0.1:{_port + 3}", .. reader]));
         }
         finally
@@ -72,7 +73,7 @@ public sealed class InitSpecs : IDisposable
 
     private async Task<List<HostProcess>> Start(int count, params string[] more)
     {
-        var written = await Cli.Run(
+        var written = await CliRun.Run(
         [
             "init", "--nodes", $"{count}", "--out", Out,
             "--http-port", $"{_port}", "--peer-port", $"{_port + 1000}", .. more,
@@ -88,15 +89,15 @@ public sealed class InitSpecs : IDisposable
     // Processes start and elect a leader in real time, which can take long on a busy machine.
     private async Task Elected(string[] access, string scheme)
     {
-        Cli? status = null;
+        CliRun? status = null;
         await Wait.Until(
             "there is a leader",
-            async () => (status = await Cli.Run(["status", "--nodes", Urls(scheme), .. access])).Code == 0,
+            async () => (status = await CliRun.Run(["status", "--nodes", Urls(scheme), .. access])).Code == 0,
             () => $"{status}");
     }
 
-    private Task<Cli> Run(string[] verb, string[] access) =>
-        Cli.RunPatiently([.. verb, "--nodes", Urls("https"), .. access]);
+    private Task<CliRun> Run(string[] verb, string[] access) =>
+        CliRun.RunPatiently([.. verb, "--nodes", Urls("https"), .. access]);
 
     private string Urls(string scheme) =>
         string.Join(',', Enumerable.Range(0, 2).Select(n => $"{scheme}://127.0.0.1:{_port + n}"));

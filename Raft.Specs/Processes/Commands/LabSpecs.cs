@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>The tasks of the lab, with three real processes and the files of the lab.</summary>
 public sealed partial class LabSpecs : IDisposable
@@ -125,8 +125,8 @@ public sealed partial class LabSpecs : IDisposable
     public async Task The_log_of_a_running_or_stopped_node_can_be_exported()
     {
         await using var cluster = await ProcessCluster.Start(3);
-        Assert.Equal(0, (await Cli.RunPatiently("set", "data_id", "1", "--nodes", cluster.Nodes)).Code);
-        Assert.Equal(0, (await Cli.RunPatiently("set", "who", "ana", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await CliRun.RunPatiently("set", "data_id", "1", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await CliRun.RunPatiently("set", "who", "ana", "--nodes", cluster.Nodes)).Code);
         await cluster.Until("all nodes have both", async () => (await Task.WhenAll(
             cluster.Running.Select(n => cluster.Get(n, "who", "?consistency=stale")))).All(v => v == "ana"));
         var term = (await cluster.Status(1))!.Term;
@@ -147,7 +147,7 @@ public sealed partial class LabSpecs : IDisposable
         var running = File.ReadAllText(names[0] + ".storage");
         File.Delete(names[0] + ".log");
         File.Delete(names[0] + ".state_machine");
-        var stopped = await Cli.Run(
+        var stopped = await CliRun.Run(
             "log", "--format", "raftos", "--out", _folder, "--config", cluster.ConfigOf(1), "--data", cluster.Data);
 
         Assert.Equal((0, $"raft: read {cluster.ConfigOf(1)}"), (stopped.Code, stopped.Error.TrimEnd()));
@@ -155,18 +155,19 @@ public sealed partial class LabSpecs : IDisposable
         Assert.Equal("""{"data_id": 1, "who": "ana"}""", File.ReadAllText(names[0] + ".state_machine"));
         Assert.Equal(running, File.ReadAllText(names[0] + ".storage"));
 
-        Task<Cli> Export() => Cli.RunPatiently("log", "--format", "raftos", "--out", _folder, "--nodes", cluster.Nodes);
+        Task<CliRun> Export() =>
+            CliRun.RunPatiently("log", "--format", "raftos", "--out", _folder, "--nodes", cluster.Nodes);
     }
 
     [Fact]
     public async Task Wrong_arguments_are_refused_before_a_process_starts()
     {
-        Assert.Equal(2, (await Cli.Run("lab")).Code);
-        Assert.Equal(2, (await Cli.Run("lab", "election", "--interval", "often")).Code);
-        Assert.Equal(2, (await Cli.Run("lab", "election", "--port", "80")).Code);
-        Assert.Equal(2, (await Cli.Run("lab", "node", "4")).Code);
-        Assert.Equal(2, (await Cli.Run("lab", "node", "1", "--task", "lunch")).Code);
-        Assert.Equal(2, (await Cli.Run("log", "--format", "xml")).Code);
+        Assert.Equal(2, (await CliRun.Run("lab")).Code);
+        Assert.Equal(2, (await CliRun.Run("lab", "election", "--interval", "often")).Code);
+        Assert.Equal(2, (await CliRun.Run("lab", "election", "--port", "80")).Code);
+        Assert.Equal(2, (await CliRun.Run("lab", "node", "4")).Code);
+        Assert.Equal(2, (await CliRun.Run("lab", "node", "1", "--task", "lunch")).Code);
+        Assert.Equal(2, (await CliRun.Run("log", "--format", "xml")).Code);
     }
 
     private async Task<List<JsonElement>> Play(string task, params string[] options)

@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>Commands of operators on the files of stopped nodes.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -96,7 +96,7 @@ public sealed class OfflineSpecs
         for (var n = 0; n < 20; n++)
             using (await old.Put(1, $"key-{n}", $"value-{n}")) { }
         var file = Path.Combine(old.Folder, "monday.raft");
-        var backup = await Cli.RunPatiently("backup", file, "--nodes", old.Nodes);
+        var backup = await CliRun.RunPatiently("backup", file, "--nodes", old.Nodes);
         Assert.Equal((0, ""), (backup.Code, backup.Error));
 
         await using var cluster = ProcessCluster.Prepare(3);
@@ -116,7 +116,7 @@ public sealed class OfflineSpecs
             Assert.Equal("value-7", await cluster.Get(node, "key-7"));
         using (var put = await cluster.Put(2, "new", "yes"))
             Assert.True(put.IsSuccessStatusCode);
-        Assert.Equal(0, (await Cli.Run("hash", "--nodes", cluster.Nodes)).Code);
+        Assert.Equal(0, (await CliRun.Run("hash", "--nodes", cluster.Nodes)).Code);
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public sealed class OfflineSpecs
         cluster.Start(3);
         cluster.Start(1, "--join");
         await cluster.Until("node-1 votes", async () =>
-            (await Cli.Run("members", "--nodes", cluster.Nodes)).Output.Contains(
+            (await CliRun.Run("members", "--nodes", cluster.Nodes)).Output.Contains(
                 $"node-1\t{cluster.PeerAddressOf(1)}\tvoter", StringComparison.Ordinal));
 
         Assert.Equal(2, unsure.Code);
@@ -203,8 +203,8 @@ public sealed class OfflineSpecs
         Assert.True(put.IsSuccessStatusCode);
     }
 
-    private static Task<Cli> Run(ProcessCluster cluster, int node, params string[] words) =>
-        Cli.Run([.. words, "--config", cluster.ConfigOf(node), "--data", cluster.Data]);
+    private static Task<CliRun> Run(ProcessCluster cluster, int node, params string[] words) =>
+        CliRun.Run([.. words, "--config", cluster.ConfigOf(node), "--data", cluster.Data]);
 
     /// <summary>Changes one bit of a record in the middle of the journal, as a broken disk would.</summary>
     private static void Flip(string journal)

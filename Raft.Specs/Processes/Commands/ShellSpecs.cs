@@ -1,4 +1,6 @@
-namespace Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.Processes.Commands;
 
 /// <summary>
 /// The walk-through of the key-value store over sockets, with real processes: the input of its users and the answers.

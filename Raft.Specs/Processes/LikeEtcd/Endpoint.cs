@@ -2,6 +2,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.LikeEtcd;
 

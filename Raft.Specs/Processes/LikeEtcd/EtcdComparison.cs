@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Filter = Raft.Host.Etcd.Protocol.WatchCreateRequest.Types.FilterType;
 
 namespace Raft.Specs.Processes.LikeEtcd;

@@ -1,6 +1,6 @@
 using Raft.Host.Etcd.Protocol;
-using Raft.Specs.Host;
 using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.LikeEtcd;
 

@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Raft.Host.Etcd;
-using Raft.Specs.Host.Service;
+using Raft.Specs.InProcess.Host.Store;
 
 namespace Raft.Specs.Processes.LikeEtcd;
 

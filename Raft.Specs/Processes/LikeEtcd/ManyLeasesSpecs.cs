@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
+using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
 
 namespace Raft.Specs.Processes.LikeEtcd;

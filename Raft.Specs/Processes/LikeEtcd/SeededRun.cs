@@ -1,3 +1,5 @@
+using Raft.Specs.Tools.Fixtures;
+
 namespace Raft.Specs.Processes.LikeEtcd;
 
 /// <summary>The seeds and the nodes of the runs in this folder.</summary>

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
 namespace Raft.Specs.Processes.LikeEtcd;
 

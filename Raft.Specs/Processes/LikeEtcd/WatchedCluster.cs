@@ -2,7 +2,8 @@ using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Filter = Raft.Host.Etcd.Protocol.WatchCreateRequest.Types.FilterType;
 
 namespace Raft.Specs.Processes.LikeEtcd;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Migration;
 

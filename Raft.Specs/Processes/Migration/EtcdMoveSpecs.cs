@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Raft.Specs.Host;
 using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Migration;
 
@@ -60,7 +60,7 @@ public sealed class EtcdMoveSpecs
         await OldEtcd.RunAt($"{cluster.AddressOf(1)}", [.. Root, "snapshot", "save", file]);
         Assert.Matches(
             $"a valid backup: {keys} keys of .*, 1 lease, 3 users and [12] roles?",
-            (await Cli.Run("verify", file)).Output);
+            (await CliRun.Run("verify", file)).Output);
     }
 
     private static async Task Refused(string nodes, string error, params string[] arguments) =>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using Raft.Specs.Host;
-using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Migration;
 
@@ -69,10 +68,10 @@ internal sealed class OldEtcd : IAsyncDisposable
     {
         await Run([.. user, "snapshot", "save", Snapshot]);
         await _process.Kill();
-        Assert.Equal(0, (await Cli.Run("verify", Snapshot)).Code);
+        Assert.Equal(0, (await CliRun.Run("verify", Snapshot)).Code);
         for (var node = 1; node <= cluster.Size; node++)
         {
-            var done = await Cli.Run(
+            var done = await CliRun.Run(
                 ["restore", Snapshot, "--config", cluster.ConfigOf(node), "--data", cluster.Data, .. restore]);
             Assert.True(done.Code == 0, done.Error);
         }

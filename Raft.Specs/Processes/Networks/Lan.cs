@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Networks;
 
@@ -70,7 +72,7 @@ public sealed class LanFactAttribute : FactAttribute
         + "tc qdisc add dev v0 root tbf rate 1mbit burst 16k latency 1s; mount --bind /etc/hosts /etc/hosts";
 
     public LanFactAttribute() =>
-        Skip = Shipped.ProgramFactAttribute.Problem("unshare", "nsenter", "ip", "tc", "curl") ?? Problem();
+        Skip = ProgramFactAttribute.Problem("unshare", "nsenter", "ip", "tc", "curl") ?? Problem();
 
     private static string? Problem()
     {

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Networks;
 
@@ -22,7 +22,7 @@ public sealed class NamedClusterSpecs
         await using var lan = new Lan();
         await lan.Connect(3);
         SetFirstAddress(lan, "10.9.0.1");
-        await Cli.Run(
+        await CliRun.Run(
             "init", "--nodes", "db1.test.,DB2.Test,db3.test", "--with-certificates", "--out", $"{lan.Folder}/c");
         var nodes = Enumerable.Range(1, 3).Select(i => lan.Start(
             i, "node", "--config", $"{lan.Folder}/c/machines/node-{i}/node-{i}.conf", "--data", lan.Folder)).ToList();

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
-using Raft.Specs.Host;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The sample with persistent actors, copied out of the clone and built with the packed packages.</summary>
 [Collection("processes")]

@@ -1,6 +1,6 @@
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The package adds a global using only to a project that needs it.</summary>
 [Collection("processes")]

@@ -1,7 +1,7 @@
-using Raft.Specs.Embedding;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Samples;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>A user installs the packages outside this repository.</summary>
 [Collection("processes")]

@@ -1,7 +1,8 @@
 using System.IO.Compression;
 using System.Text.Json;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The packages for users, packed from the output of this build.</summary>
 [Collection("processes")]

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The analyzer in a user's project that has only the package.</summary>
 [Collection("processes")]

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The commands of an operator for a running demo, and their output.</summary>
 [Collection("processes")]
@@ -41,7 +41,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
         Assert.Matches("^node-[123] leads\n$", next.Output);
         Assert.True(clock.Elapsed < TimeSpan.FromSeconds(50), $"it took {clock.Elapsed}");
         var leader = await Leader();
-        Assert.Equal(new Cli(0, $"{leader} leads\n", ""), await Run("transfer", leader));
+        Assert.Equal(new CliRun(0, $"{leader} leads\n", ""), await Run("transfer", leader));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
             && status.Error.Contains("[member-silent] node-3", StringComparison.Ordinal));
         // On a busy machine the node may answer too late. Then the result is unknown.
         await Until("a write is refused with the reason", async () =>
-            await Run("set", "ana", "4") == new Cli(3, "", why));
+            await Run("set", "ana", "4") == new CliRun(3, "", why));
 
         foreach (var node in Down)
             Assert.Equal(
@@ -82,10 +82,11 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
     {
         Assert.Equal("node-1 is killed\n", (await Order("kill", "node-1")).Output);
         var folder = Path.Combine(_data, "trial");
-        await Cli.Run("init", "--nodes", "1", "--out", folder, "--name", "trial",
+        await CliRun.Run("init", "--nodes", "1", "--out", folder, "--name", "trial",
             "--http-port", $"{FreePort.Next()}", "--peer-port", $"{FreePort.Next()}");
 
-        var check = await Cli.Run("node", "--check", "--config", Path.Combine(folder, "node-1.conf"), "--data", _data);
+        var check =
+            await CliRun.Run("node", "--check", "--config", Path.Combine(folder, "node-1.conf"), "--data", _data);
 
         Assert.Equal(2, check.Code);
         Assert.Contains(
@@ -93,15 +94,15 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
             StringComparison.Ordinal);
     }
 
-    private Task<Cli> Run(params string[] line) =>
-        Cli.Run([.. line, "--nodes", $"http://127.0.0.1:{8001 + _offset}"]);
+    private Task<CliRun> Run(params string[] line) =>
+        CliRun.Run([.. line, "--nodes", $"http://127.0.0.1:{8001 + _offset}"]);
 
-    private Task<Cli> Order(string order, string node) => Cli.Run("demo", order, node, "--data", _data);
+    private Task<CliRun> Order(string order, string node) => CliRun.Run("demo", order, node, "--data", _data);
 
     // Repeats the command without an answer in time. On a busy machine a leader may lose its leadership.
-    private async Task<Cli> Answer(params string[] line)
+    private async Task<CliRun> Answer(params string[] line)
     {
-        var answer = new Cli(3, "", "");
+        var answer = new CliRun(3, "", "");
         await Until("a leader answers", async () => (answer = await Run(line)).Code != 3);
         return answer;
     }

@@ -2,10 +2,9 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Host.Client;
-using Raft.Specs.Host;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The sample application, copied out of the clone and built with the packed packages.</summary>
 [Collection("processes")]

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
-using Raft.Specs.Docs;
-using Raft.Specs.Host;
+using Raft.Specs.Rules.Docs;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>The services that <c>dotnet new raft</c> creates from the packed template, outside the clone.</summary>
 [Collection("processes")]

@@ -1,4 +1,6 @@
-namespace Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.Processes.Packages;
 
 /// <summary>
 /// A folder outside this repository, in which a user installs the packages. The packed build and the package folder of
@@ -41,7 +43,7 @@ internal sealed class UserFolder : IDisposable
     public async Task PackAll(IEnumerable<string> projects)
     {
         var solution = System.IO.Path.Combine(_packages.Folder, "packed.slnx");
-        var files = projects.Select(project => System.IO.Path.Combine(Tidy.Repository.Root, project))
+        var files = projects.Select(project => System.IO.Path.Combine(Repository.Root, project))
             .Select(folder => $"<Project Path=\"{Directory.GetFiles(folder, "*.csproj").Single()}\" />");
         await File.WriteAllTextAsync(solution, $"<Solution>{string.Concat(files)}</Solution>");
         await _packages.Pack(solution, "-m:1");

@@ -1,4 +1,4 @@
-using Raft.Specs.Library.Node;
+using Raft.Specs.InProcess.Runtime.Node;
 
 namespace Raft.Specs.Processes.Scenarios;
 

@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Tls;
 using Raft.Host.Security;
-using Raft.Specs.Docs;
-using Raft.Specs.Host;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Rules.Docs;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 
@@ -98,7 +98,8 @@ public sealed class CertificateSpecs : IDisposable
         if (!byHand)
         {
             var cluster = Path.Combine(_folder, "cluster");
-            var written = await Cli.Run("init", "--nodes", $"{Node},10.0.0.2", "--with-certificates", "--out", cluster);
+            var written =
+                await CliRun.Run("init", "--nodes", $"{Node},10.0.0.2", "--with-certificates", "--out", cluster);
             Assert.Equal((0, ""), (written.Code, written.Error));
             return (At("ca.pem"), At("node-1.pem"), At("node-1.key"));
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 

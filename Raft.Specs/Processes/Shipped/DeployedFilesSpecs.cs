@@ -4,8 +4,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Host.Nodes;
-using Raft.Specs.Host;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 
@@ -179,7 +178,7 @@ public sealed partial class DeployedFilesSpecs : IDisposable
         var init = InitCommand().Match(text).Groups[1].Value.Replace("\\\n#", "", StringComparison.Ordinal)
             .Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var folder = Path.Combine(_folder, "cluster");
-        var written = await Cli.Run([.. init.Select(word => word == "cluster" ? folder : word)]);
+        var written = await CliRun.Run([.. init.Select(word => word == "cluster" ? folder : word)]);
         Assert.Equal((0, ""), (written.Code, written.Error));
 
         // The patterns behind printf in both commands.

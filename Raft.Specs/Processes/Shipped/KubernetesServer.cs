@@ -5,8 +5,8 @@ using System.Text;
 using System.Text.Json;
 using Raft.Actors.Tls;
 using Raft.Host.Security;
-using Raft.Specs.Host;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 

@@ -2,9 +2,8 @@ using System.Net;
 using System.Text.Json;
 using Google.Protobuf;
 using Raft.Host.Etcd.Protocol;
-using Raft.Specs.Host;
 using Raft.Specs.Processes.LikeEtcd;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 

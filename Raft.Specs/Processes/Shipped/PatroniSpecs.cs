@@ -1,5 +1,6 @@
 using System.Net;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Host.Store;
+using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
 
 namespace Raft.Specs.Processes.Shipped;
@@ -65,7 +66,7 @@ public sealed class PatroniSpecs(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Patroni gets a user who may use only the keys below <c>/service/</c>.</summary>
     private static async Task AddUsers(ProcessCluster cluster, int node)
     {
-        using var client = new Host.Service.ThreeProtocols(cluster.AddressOf(node));
+        using var client = new ThreeProtocols(cluster.AddressOf(node));
         (string Method, string Request)[] calls =
         [
             ("UserAdd", """{"name":"root","options":{"no_password":true}}"""),

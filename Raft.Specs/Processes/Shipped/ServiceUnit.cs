@@ -1,4 +1,4 @@
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Raft.Host.Api;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Shipped;
 

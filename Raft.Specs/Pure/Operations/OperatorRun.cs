@@ -1,6 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using Raft.Specs.Pure.Journal;
+using Raft.Specs.Pure.Persistence;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;

@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations.Slips;
 
 namespace Raft.Specs.Pure.Operations;
 

@@ -2,10 +2,10 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
 using Raft.Persistence.Machine;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 using static Raft.Persistence.Machine.JournalOperation;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>The journal for Akka.Persistence on its file: commits, crashes and damage.</summary>
 public sealed class JournalFileSpecs : IDisposable

@@ -2,12 +2,12 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 using static Raft.Persistence.Machine.JournalOperation;
 using static Raft.Persistence.Machine.JournalOutcome;
-using static Raft.Specs.Pure.Journal.JournalMachineSpecs;
+using static Raft.Specs.Pure.Persistence.JournalMachineSpecs;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>The lives of persistence ids: forgetting them, and the guards of their actors.</summary>
 public sealed class JournalLifeSpecs : IDisposable

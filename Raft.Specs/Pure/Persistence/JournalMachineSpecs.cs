@@ -1,11 +1,11 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 using static Raft.Persistence.Machine.JournalOperation;
 using static Raft.Persistence.Machine.JournalOutcome;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 public sealed class JournalMachineSpecs : IDisposable
 {

@@ -5,7 +5,7 @@ using Raft.Testing.Simulation;
 using static Raft.Persistence.Machine.JournalOperation;
 using static Raft.Persistence.Machine.JournalOutcome;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>
 /// What a journal must do, as plain lists. It leaves open how far one step of a delete gets, and checks all else. An id

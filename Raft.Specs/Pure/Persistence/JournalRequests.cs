@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Persistence.Machine;
 using static Raft.Persistence.Machine.JournalOperation;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>Commands and queries for a journal.</summary>
 internal static class JournalRequests

@@ -1,7 +1,7 @@
 using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>The journal for Akka.Persistence in both simulations, on its real files.</summary>
 [LargeData]

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Journal;
+namespace Raft.Specs.Pure.Persistence;
 
 /// <summary>
 /// The journal in one run of a simulation, on real files. Each result, page and image of a node must agree with the

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 /// <summary>A group whose hosts are so busy that each message takes about an election timeout.</summary>
 public sealed class CrowdedHostSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 /// <summary>A leader that always has commands for its next batch must still send heartbeats.</summary>
 public sealed class HeartbeatsUnderLoadSpecs

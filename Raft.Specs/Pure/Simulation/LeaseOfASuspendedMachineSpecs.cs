@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 /// <summary>
 /// The leader's virtual machine is suspended for some seconds, for example by a live migration. Its monotonic clock

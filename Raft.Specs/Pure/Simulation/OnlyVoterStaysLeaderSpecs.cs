@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 /// <summary>The only voter is its own majority. So a slow write or a pause is no reason to step down.</summary>
 public sealed class OnlyVoterStaysLeaderSpecs

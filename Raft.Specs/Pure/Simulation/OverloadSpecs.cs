@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 /// <summary>More clients than a cluster with slow disks can serve.</summary>
 public sealed class OverloadSpecs

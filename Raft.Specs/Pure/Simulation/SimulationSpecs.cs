@@ -1,6 +1,6 @@
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation;
+namespace Raft.Specs.Pure.Simulation;
 
 public class SimulationSpecs
 {

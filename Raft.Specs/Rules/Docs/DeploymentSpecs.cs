@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Raft.Host.Cli;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>The files for systemd, Kubernetes, Prometheus and Grafana use what the program has.</summary>
 public sealed partial class DeploymentSpecs

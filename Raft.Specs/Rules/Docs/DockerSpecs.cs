@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>
 /// Checks of the container files without Docker: the files that they name exist, and their settings are valid.
@@ -44,7 +44,7 @@ public sealed class DockerSpecs
     public async Task Each_node_can_start_with_the_mounted_files(int node)
     {
         // The ports of the containers may be in use on this machine. All other settings stay.
-        var check = await Cli.Run(
+        var check = await CliRun.Run(
             "node", "--check", "--config", Path.Combine(Folder, "cluster.conf"),
             "--data", Path.Combine(Path.GetTempPath(), "raft-docker-check"),
             "--set", $"raft.node=Node{node}", "--set", $"raft.host.http.port={FreePort.Next()}",
@@ -59,7 +59,7 @@ public sealed class DockerSpecs
     [Fact]
     public async Task An_open_controller_needs_a_setting_that_accepts_it()
     {
-        var check = await Cli.Run(
+        var check = await CliRun.Run(
             "node", "--check", "--config", Path.Combine(Repository.Root, "hocon", "node-1.conf"),
             "--data", Path.Combine(Path.GetTempPath(), "raft-docker-check"),
             "--set", "raft.host.controller.enabled=on", "--set", "raft.host.controller.host=0.0.0.0");
@@ -79,7 +79,7 @@ public sealed class DockerSpecs
     public async Task An_invalid_setting_of_the_controller_is_refused_by_name(
         string setting, string problem)
     {
-        var check = await Cli.Run(
+        var check = await CliRun.Run(
             "node", "--check", "--config", Path.Combine(Repository.Root, "hocon", "node-1.conf"), "--set", setting);
 
         Assert.Equal(2, check.Code);

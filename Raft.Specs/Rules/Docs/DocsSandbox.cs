@@ -2,11 +2,9 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Raft.Host.Api;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>
 /// Runs the commands of a document as a reader does: in a folder with <c>./raft</c> and <c>hocon/</c>, with one shell
@@ -38,7 +36,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
             case ${1:-help} in
                 help) [ $# -eq 0 ] || shift; set -- "$@" --help ;;
                 demo) shift; set -- demo --port-offset {{_offset}} "$@" ;;
-                simulate | chaos | check-history) exec dotnet '{{typeof(Tools.Program).Assembly.Location}}' "$@" ;;
+                simulate | chaos | check-history) exec dotnet '{{typeof(Program).Assembly.Location}}' "$@" ;;
             esac
             exec {{TestedProgram.Quoted}} "$@"
 

@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Raft.Host.Cli;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.OfTools.Verbs;
+using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>Runs the commands in the documents. Raft.Specs/TESTING.md describes the marks of a block.</summary>
 public sealed partial class DocsSpecs(ITestOutputHelper output)

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>One command of a document, and its expected result.</summary>
 /// <param name="At">The file and line.</param>

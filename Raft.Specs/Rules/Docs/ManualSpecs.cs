@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Released;
-using Raft.Specs.Tidy;
+using Raft.Specs.Rules.Tidy;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>The manual describes the present version, and the pages that others refer to stay in it.</summary>
 public sealed partial class ManualSpecs

@@ -6,9 +6,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
 using Raft.Host.Course.Controller;
 using Raft.Host.Http;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>Compares the table of metrics with the metrics of the code.</summary>
 public sealed partial class MetricsDocSpecs

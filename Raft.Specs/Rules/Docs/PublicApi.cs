@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Microsoft.CodeAnalysis;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>The public API of an assembly, with one line for each type and member.</summary>
 internal static class PublicApi

@@ -1,11 +1,11 @@
 using System.ComponentModel;
 using System.Reflection;
 using Microsoft.CodeAnalysis;
-using Raft.Specs.Embedding;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.InProcess.Samples;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>
 /// Each package has an approved file with its public API. With <c>RAFT_DOCS=write</c> this spec writes the files.

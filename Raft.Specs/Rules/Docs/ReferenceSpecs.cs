@@ -1,8 +1,9 @@
 using Raft.Actors.Protocol.Serialization;
 using Raft.Host.Cli;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>The tables in the reference documents are complete.</summary>
 public sealed class ReferenceSpecs
@@ -43,7 +44,7 @@ public sealed class ReferenceSpecs
 
     [Fact]
     public void The_table_of_versions_has_the_level_and_the_commit_of_each_release() =>
-        Assert.All(Released.Release.All, release => Assert.Contains(
+        Assert.All(Release.All, release => Assert.Contains(
             Rows("Raft.Actors/docs/upgrade.md"),
             row => row.StartsWith($"| {release.Version} |", StringComparison.Ordinal)
                 && row.EndsWith($"| {release.Level} | `{release.Commit}` |", StringComparison.Ordinal)));

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Raft.Specs.Tidy;
+using Raft.Specs.Rules.Tidy;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>Turns the library's reference.conf into Markdown tables, with keys and values spelt as in JSON.</summary>
 internal static partial class SettingsTables

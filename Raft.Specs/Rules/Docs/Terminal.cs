@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>A shell in a folder, with its input and output.</summary>
 internal sealed class Terminal

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Processes.Packages;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Docs;
+namespace Raft.Specs.Rules.Docs;
 
 /// <summary>A newcomer follows the README and the tutorial outside the clone, with the packed packages.</summary>
 [Collection("processes")]

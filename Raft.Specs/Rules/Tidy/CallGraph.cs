@@ -1,6 +1,6 @@
 using Mono.Cecil;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>
 /// All our methods that the methods of some types can reach. An object that this code creates counts with all its

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Mono.Cecil;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>The IL of one of our assemblies: its types, the files that they come from, and what they use.</summary>
 /// <remarks>Cecil reads lazily and is not thread-safe, so the specs that use this class are one collection.</remarks>

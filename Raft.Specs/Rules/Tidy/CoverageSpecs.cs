@@ -1,8 +1,9 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Raft.Specs.Simulation.Mutants;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Simulation.Mutants;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>COVERAGE.md names the specs that find the bugs of other projects. These specs must exist.</summary>
 public sealed partial class CoverageSpecs

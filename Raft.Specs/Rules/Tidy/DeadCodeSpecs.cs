@@ -1,7 +1,7 @@
 using Mono.Cecil;
-using static Raft.Specs.Tidy.TidySpecs;
+using static Raft.Specs.Rules.Tidy.TidySpecs;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>Nothing stays in the product that nothing uses.</summary>
 [Collection(nameof(CompiledCode))]

@@ -1,7 +1,7 @@
 using Mono.Cecil;
-using static Raft.Specs.Tidy.TidySpecs;
+using static Raft.Specs.Rules.Tidy.TidySpecs;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>
 /// What must survive a power failure is written by <c>DurableFile</c>, and SQLite is set up in one place. Any other

@@ -1,7 +1,8 @@
 using Mono.Cecil;
-using static Raft.Specs.Tidy.TidySpecs;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Rules.Tidy.TidySpecs;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>The compiled code keeps to the layers that the diagram in DESIGN.md shows.</summary>
 [Collection(nameof(CompiledCode))]

@@ -1,9 +1,9 @@
 using Mono.Cecil;
 using Raft.Actors;
 using Raft.Actors.Client;
-using static Raft.Specs.Tidy.TidySpecs;
+using static Raft.Specs.Rules.Tidy.TidySpecs;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>
 /// A process reaches its group through <see cref="RaftGroup.Client"/>, which survives its node. Code that takes the

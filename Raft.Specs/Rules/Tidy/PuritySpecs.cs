@@ -1,8 +1,8 @@
 using Mono.Cecil;
 using Raft.Actors.Machines;
-using static Raft.Specs.Tidy.TidySpecs;
+using static Raft.Specs.Rules.Tidy.TidySpecs;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>
 /// A seed replays, and replicas agree, only if the code gets the time, random numbers and I/O from its caller. These

@@ -1,4 +1,6 @@
-namespace Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>A setting in a HOCON file.</summary>
 /// <param name="Path">The path below the section <c>raft</c>.</param>

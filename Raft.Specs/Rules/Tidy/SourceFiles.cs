@@ -3,7 +3,7 @@ using System.Reflection.Metadata.Ecma335;
 using System.Runtime.CompilerServices;
 using TypeDefinition = Mono.Cecil.TypeDefinition;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>Finds the source file of a type in the portable PDB of its assembly.</summary>
 internal sealed class SourceFiles(string pdb)

@@ -7,7 +7,7 @@ using Raft.Actors.Protocol.Serialization;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Rules.Tidy;
 
 /// <summary>Rules for all types of the product.</summary>
 public sealed class TidySpecs

@@ -113,7 +113,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     private void Start(TestNode node, MachineVersion version)
     {
         _versions[node] = version;
-        node.Start("upgraded", () => _machines[node] = new Digest(this, version));
+        node.Start("upgraded", () => _machines[node] = new Witness(this, version));
     }
 
     /// <summary>Activates the successor while a node crashes, and while some clients still send old commands.</summary>
@@ -208,8 +208,8 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     {
         // Timers and effects go on without clients.
         cluster.AdvanceUntil(
-            () => _machines.Values.All(one => ((Digest)one).Index >= _log.Keys.LastOrDefault()), what: "equal nodes");
-        var replay = new Digest(this, next);
+            () => _machines.Values.All(one => ((Witness)one).Index >= _log.Keys.LastOrDefault()), what: "equal nodes");
+        var replay = new Witness(this, next);
         foreach (var (_, execution) in _log.Values.ToList())
         {
             try
@@ -218,7 +218,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
             }
             catch (CommandFailedException)
             {
-                // The digest compares the reason.
+                // The witness compares the reason.
             }
             catch (InvalidDataException unreadable)
             {
@@ -229,29 +229,29 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         Check(cluster);
         foreach (var node in cluster.Nodes)
         {
-            if (ValueComparer.OfAllFields(replay.State, ((Digest)_machines[node]).State) is { } difference)
+            if (ValueComparer.OfAllFields(replay.State, ((Witness)_machines[node]).State) is { } difference)
                 throw new MachineFault(
                     "A node that has restored a snapshot of the old version has another state than a new machine "
                     + $"that has applied all commands: {difference}.");
         }
     }
 
-    private void Executed(Digest digest, Execution execution)
+    private void Executed(Witness witness, Execution execution)
     {
         if (!_log.TryGetValue(execution.Context.Index, out var first))
-            _log.Add(execution.Context.Index, (digest.Version, execution));
+            _log.Add(execution.Context.Index, (witness.Version, execution));
         else if (!first.Execution.Answer.Span.SequenceEqual(execution.Answer.Span))
-            _fault ??= $"The {first.By.Name} version responds to {digest.Describe(execution.Command)} with "
-                + $"{digest.Describe(first.Execution.Answer)}, and the {digest.Version.Name} version with "
-                + $"{digest.Describe(execution.Answer)}. A stored command must do the same for ever: add a new "
+            _fault ??= $"The {first.By.Name} version responds to {witness.Describe(execution.Command)} with "
+                + $"{witness.Describe(first.Execution.Answer)}, and the {witness.Version.Name} version with "
+                + $"{witness.Describe(execution.Answer)}. A stored command must do the same for ever: add a new "
                 + "version of the command for the new behaviour.";
-        if (digest.Step is { } step)
+        if (witness.Step is { } step)
             _fault ??= _pending?.FaultIn(
-                step, execution.Context.Index, digest.Version.Name, () => digest.Describe(execution.Command));
+                step, execution.Context.Index, witness.Version.Name, () => witness.Describe(execution.Command));
     }
 
     /// <summary>A state machine that reports its answers.</summary>
-    private sealed class Digest(UpgradeRun run, MachineVersion version) : IStateMachine
+    private sealed class Witness(UpgradeRun run, MachineVersion version) : IStateMachine
     {
         private readonly IObjectMachine _machine = version.Create();
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// A network for each node, with a cable to this process's network that can lose all packets. So TCP sees a real

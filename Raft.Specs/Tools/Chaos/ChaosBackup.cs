@@ -1,8 +1,7 @@
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Simulation.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Takes backups during a run. At the end a new node is started from the last one. It must have each write that was

@@ -6,9 +6,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Simulation.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The shared state of the clients: the shared keys, the answers and the history.</summary>
 internal sealed class ChaosClientState : IDisposable

@@ -4,10 +4,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The node processes, each with its own disk, and the relay between them.</summary>
 internal sealed class ChaosCluster : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The options of a chaos run.</summary>
 /// <param name="Length">The time with clients and faults. The start, the healing and the check come on top.</param>

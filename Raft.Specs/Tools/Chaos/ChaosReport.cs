@@ -1,8 +1,8 @@
 using System.Globalization;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The result of a chaos run.</summary>
 internal sealed class ChaosReport

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
-using Raft.Specs.Processes;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The progress of a run.</summary>
 internal readonly record struct ChaosProgress(

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Simulation.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Operations of a pair: two keys that only transactions write, always together and with the same value. So for the

@@ -1,11 +1,11 @@
 using Raft.Host.Configuration;
 using Raft.Host.Output;
-using Raft.Specs.Chaos.Operator;
-using Raft.Specs.Chaos.Power;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Chaos.Operator;
+using Raft.Specs.Tools.Chaos.Power;
+using Raft.Specs.Tools.Verbs;
 using Spectre.Console;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary><c>./raft chaos</c>: runs real processes with faults, and checks the history of the clients.</summary>
 internal static class ChaosVerb

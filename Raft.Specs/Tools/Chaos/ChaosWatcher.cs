@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// <c>raft watch</c> during the whole run. It must print each write of the keys with one client once, and in the order

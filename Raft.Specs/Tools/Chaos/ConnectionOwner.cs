@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>Finds the process of a local connection in /proc on Linux.</summary>
 internal static class ConnectionOwner

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Raft.Host.Api;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The state of the nodes after the end of the faults.</summary>
 /// <param name="Index">The index that all nodes have applied.</param>

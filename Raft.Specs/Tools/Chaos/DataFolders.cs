@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using Raft.Host.Client;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The sizes of the nodes' data at the end of a run, beside that of the state.</summary>
 /// <param name="StateBytes">The size of the state.</param>

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Raft.Specs.Simulation.Linearizability;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The requests of the clients and their answers, with the times of one clock. It is thread-safe.</summary>
 internal sealed class HistoryLog

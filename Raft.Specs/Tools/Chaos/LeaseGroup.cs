@@ -1,7 +1,6 @@
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>Three processes with a Raft group that provides the leases of other clusters.</summary>
 internal sealed class LeaseGroup : IAsyncDisposable

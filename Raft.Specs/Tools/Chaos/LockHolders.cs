@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Clients that take one lock by turns: a key that ends. A client has it until the key ends, which is never before its

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// The network between the nodes. Each node has a relay, and its peers connect to the relay. Each direction of each
@@ -36,7 +37,7 @@ internal sealed class Network : IAsyncDisposable
         }
 
         _listeners = [.. targets.Select(_ => new TcpListener(
-            cables is null ? IPAddress.Loopback : IPAddress.Parse(cables.Hub), Host.FreePort.Next()))];
+            cables is null ? IPAddress.Loopback : IPAddress.Parse(cables.Hub), FreePort.Next()))];
         foreach (var listener in _listeners)
             listener.Start();
         _accepting = [.. Enumerable.Range(1, Size).Select(Accept)];

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The kinds of network faults.</summary>
 internal static class NetworkFaults

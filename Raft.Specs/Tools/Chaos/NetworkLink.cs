@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>One direction between two nodes, and the connections that were opened in it.</summary>
 internal sealed class NetworkLink

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>The kinds of faults for processes and disks.</summary>
 internal static class ProcessFaults

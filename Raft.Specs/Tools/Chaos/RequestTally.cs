@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>Counts the requests of clients while nodes restart, and keeps the failed ones and the longest.</summary>
 internal sealed class RequestTally

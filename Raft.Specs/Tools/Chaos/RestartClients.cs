@@ -5,7 +5,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Clients that read and write while nodes restart. They know the addresses of all nodes. They use no node that refuses

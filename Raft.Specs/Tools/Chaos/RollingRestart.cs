@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Restarts the nodes of a cluster one by one while clients read and write, as runbook.md describes. No request may

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>A folder of a node on its own small disk in memory. A spec can fill it.</summary>
 /// <param name="folder">The folder of the node.</param>

@@ -4,7 +4,7 @@ using Raft.Actors;
 using Raft.Actors.Replicated;
 using Raft.Host.Configuration;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// One process of <see cref="SplitRound"/>: an actor system with a configuration file. It is a member of a cluster, a

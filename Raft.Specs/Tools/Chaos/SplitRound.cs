@@ -1,7 +1,6 @@
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// An Akka.Cluster of five processes. The relay between them cuts it into two sides. The side with the lease must

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Splits a cluster of five processes 2 / 3 and 1 / 4 by turns. In two of four rounds the group with the lease has its

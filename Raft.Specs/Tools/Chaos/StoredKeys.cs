@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>Reads back what a <see cref="Writer"/> has written to the store.</summary>
 internal static class StoredKeys

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos;
+namespace Raft.Specs.Tools.Chaos;
 
 /// <summary>
 /// Clients that keep a cluster busy while it suffers faults, each with one request at a time. It records what the

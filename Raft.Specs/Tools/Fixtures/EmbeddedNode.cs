@@ -1,4 +1,4 @@
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The configuration of a process that has a node of a group in its own actor system.</summary>
 internal static class EmbeddedNode

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The folders of running nodes.</summary>
 internal static class Folders

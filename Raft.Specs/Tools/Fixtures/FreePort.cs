@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>
 /// Free ports below the range that the operating system assigns. Each run of the specs on this machine has its own

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>A process of Raft.Host.</summary>
 internal sealed class HostProcess : IAsyncDisposable

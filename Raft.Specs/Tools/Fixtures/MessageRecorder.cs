@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The messages to an actor, in order.</summary>
 internal sealed class MessageRecorder

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Raft.Specs.Tidy;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>A folder with packages that are packed from the output of this build.</summary>
 internal sealed class PackedBuild : IDisposable

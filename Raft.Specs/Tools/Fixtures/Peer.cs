@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 
-namespace Raft.Specs.Library.AkkaFacts;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>An actor system with remoting on loopback. It ends with its spec.</summary>
 internal sealed class Peer : IAsyncDisposable

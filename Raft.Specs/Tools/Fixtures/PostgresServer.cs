@@ -1,7 +1,4 @@
-using Raft.Specs.Host;
-using Raft.Specs.Processes.Shipped;
-
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>
 /// A PostgreSQL server with its default settings, in a new folder and on a free port of the loopback.

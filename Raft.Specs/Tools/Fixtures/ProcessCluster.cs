@@ -3,9 +3,8 @@ using System.Text.Json;
 using Raft.Actors.Memory;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Specs.Host;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>
 /// A cluster of real Raft.Host processes on free ports, in its own folder. Its configuration is that of a user: a few

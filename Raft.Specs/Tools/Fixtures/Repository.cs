@@ -1,4 +1,4 @@
-namespace Raft.Specs.Tidy;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The source files of this repository.</summary>
 internal static class Repository

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Akka.Configuration;
 
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The settings of Akka.Persistence.Sql. The specs have it only at runtime.</summary>
 internal static class SqlPlugin

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Processes;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>The program whose processes the specs and the measurements start.</summary>
 internal static class TestedProgram

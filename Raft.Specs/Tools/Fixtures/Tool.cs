@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Raft.Specs.Processes.Shipped;
+namespace Raft.Specs.Tools.Fixtures;
 
 /// <summary>Runs a program of the trade and waits for its end.</summary>
 internal static class Tool

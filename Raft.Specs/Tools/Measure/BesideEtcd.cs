@@ -1,10 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
-using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure etcd</c>: three nodes and three members of etcd get the same loads by turns. It needs the programs

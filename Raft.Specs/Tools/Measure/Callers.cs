@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Runtime;
 using Raft.Host.Bench;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>A node with callers in its process.</summary>
 internal interface ICalledNode

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Raft.Host.Client;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Measures how a stopped node catches up by snapshot while the other nodes continue.</summary>
 /// <param name="Entries">The number of keys that are written while the node is down.</param>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
-using static Raft.Specs.Measure.MeasureVerb;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Tools.Measure.MeasureVerb;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Measures one node whose keys are written again and again, while a client compacts the history every minute.

@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Three processes of this store or of etcd, with the settings of a user.</summary>
 /// <param name="Name">What runs.</param>

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>The loads of a cluster whose nodes are apart: independent clients, and large values.</summary>
 internal static class DistantLoads

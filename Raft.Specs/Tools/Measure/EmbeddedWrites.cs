@@ -3,11 +3,10 @@ using System.Globalization;
 using System.Text.Json;
 using Raft.Actors.Hosting;
 using Raft.Host.Configuration;
-using Raft.Specs.Processes;
-using Raft.Specs.Released;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure embedded</c>: callers in a leader's own process write to groups in three processes, without HTTP:

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using Raft.Actors.Memory;
 using Raft.Host.Client;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
-using static Raft.Specs.Measure.MeasureVerb;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Tools.Measure.MeasureVerb;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Fills three nodes with each kind of thing that a client can create, and then with all kinds at once. No node may
@@ -70,7 +69,8 @@ internal sealed record Fill(long HeapBytes, IReadOnlyList<string> Kinds)
         {
             cluster.Start(4);
             await cluster.Until("the new node runs", async () => await cluster.Status(4) is not null);
-            var added = await Cli.Run("add", "node-4", cluster.PeerAddressOf(4), "--learner", "--nodes", cluster.Nodes);
+            var added =
+                await CliRun.Run("add", "node-4", cluster.PeerAddressOf(4), "--learner", "--nodes", cluster.Nodes);
             Assert.True(added.Code == 0, added.Error);
         });
         Assert.Equal(4, cluster.Running.Count());

@@ -5,11 +5,13 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
-/// <summary>The clients of <see cref="Fill"/>. They use all three nodes, and keep their watches until the end.</summary>
+/// <summary>
+/// The clients of <see cref="Fill"/>. They use all three nodes, and keep their watches until the end.
+/// </summary>
 internal sealed class FillLoads(ProcessCluster cluster) : IDisposable
 {
     private const int Clients = 8, Batch = Transaction.MaxOperations, AnswerBytes = 128 << 10;
@@ -58,7 +60,8 @@ internal sealed class FillLoads(ProcessCluster cluster) : IDisposable
                 {
                     refusal = refused.Message;
                 }
-                catch (Exception busy) when (busy is RpcException or HttpRequestException && stall.Elapsed < LongestStall)
+                catch (Exception busy) when (busy is RpcException or HttpRequestException
+                    && stall.Elapsed < LongestStall)
                 {
                     CheckAllRun(cluster);
                     Interlocked.Increment(ref repeated);
@@ -81,7 +84,8 @@ internal sealed class FillLoads(ProcessCluster cluster) : IDisposable
     private async Task<long> Put(int n, int count, Func<int, string> key, int valueBytes)
     {
         var value = UnsafeByteOperations.UnsafeWrap(Large.Memory[..valueBytes]);
-        var puts = Enumerable.Range(0, count).Select(i => new PutRequest { Key = Bytes(key(i)), Value = value }).ToList();
+        var puts =
+            Enumerable.Range(0, count).Select(i => new PutRequest { Key = Bytes(key(i)), Value = value }).ToList();
         await new KV.KVClient(_channels[n % 3]).TxnAsync(
             new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } });
         return puts.Sum(put => put.Key.Length + valueBytes + ItemPages.ItemOverhead);

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Three processes, each with a node of every group.</summary>
 internal sealed class GroupProcesses : IAsyncDisposable

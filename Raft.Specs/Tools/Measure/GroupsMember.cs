@@ -7,7 +7,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// One of the <see cref="GroupProcesses"/>: a node of each group, with <see cref="Callers"/>. It is also compiled with

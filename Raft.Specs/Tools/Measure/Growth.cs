@@ -1,7 +1,7 @@
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Measures what a write costs in a cluster of a size, with values of a size.</summary>
 /// <param name="Nodes">The number of nodes.</param>

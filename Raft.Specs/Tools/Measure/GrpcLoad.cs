@@ -7,7 +7,7 @@ using Google.Protobuf;
 using Raft.Host.Bench;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// A load of etcd's API on a leader: random keys of 16 bytes, with values of 128. The clients share the cores with the

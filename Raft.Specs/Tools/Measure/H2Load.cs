@@ -1,8 +1,8 @@
 using System.Globalization;
 using Raft.Host.Bench;
-using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// A load of <c>h2load</c> on a leader's HTTP API: one key of 16 bytes, with a value of 128. The clients share the

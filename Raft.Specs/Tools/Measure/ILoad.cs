@@ -1,7 +1,7 @@
 using System.Globalization;
 using Raft.Host.Bench;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Clients of a leader. Each waits for one response at a time.</summary>
 internal interface ILoad

@@ -1,8 +1,8 @@
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Compares the store with the last version without a history, or with itself without hashes.</summary>
 internal static class KeyRates

@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using Raft.Host.Bench;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
-using static Raft.Specs.Measure.MeasureVerb;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Tools.Measure.MeasureVerb;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Measures a state that is larger than the memory of its nodes. A client of etcd writes it, so it has a history too.
@@ -81,7 +80,7 @@ internal sealed record LargeState(int Entries, int ValueBytes, long MemoryBytes)
         var last = (await cluster.Status(1))!.LastIndex;
         cluster.Start(2);
         await cluster.Until("the second node runs", async () => await cluster.Status(2) is not null);
-        var added = await Cli.Run("add", "node-2", cluster.PeerAddressOf(2), "--learner", "--nodes", cluster.Nodes);
+        var added = await CliRun.Run("add", "node-2", cluster.PeerAddressOf(2), "--learner", "--nodes", cluster.Nodes);
         Assert.True(added.Code == 0, added.Error);
         await cluster.Until("the second node has the whole state", async () =>
             (await cluster.Status(2))?.AppliedIndex >= last);

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Raft.Host.Bench;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Writes keys over the HTTP API of a cluster.</summary>
 internal static class Load

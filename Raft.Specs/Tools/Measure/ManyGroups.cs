@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Three processes, each with a node of every group, at rest and after one of them died.</summary>
 /// <param name="Groups">How many groups there are.</param>

@@ -1,7 +1,7 @@
 using Raft.Host.Output;
 using Spectre.Console;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Runs <see cref="Measurements"/>, and prints the figures of Raft.Host/Bench/README.md.</summary>
 internal static class MeasureVerb

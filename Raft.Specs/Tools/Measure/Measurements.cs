@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Raft.Host.Configuration;
-using Raft.Specs.Processes;
-using Raft.Specs.Released;
-using Raft.Specs.Verbs;
-using static Raft.Specs.Measure.MeasureVerb;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Verbs;
+using static Raft.Specs.Tools.Measure.MeasureVerb;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// The commands of <c>./raft measure</c>, with their options. Each ends with exit code 1 if its result is not correct.

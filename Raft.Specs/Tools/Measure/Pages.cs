@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>A client of etcd's API that lists and compacts, as Kubernetes does.</summary>
 internal sealed class Pages(Uri node) : IDisposable

@@ -2,10 +2,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Raft.Specs.Host;
-using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Puts processes of one machine at a distance, on slower disks. Relays delay the bytes between them, and
@@ -45,7 +44,7 @@ internal sealed class Placement(int roundTripMs, int fsyncMs) : IDisposable
     private string CompileSlowFsync()
     {
         var program = Path.Combine(_folder, "slow-fsync");
-        var source = Path.Combine(Tidy.Repository.Root, "Raft.Specs/Tools/Measure/slow-fsync.c");
+        var source = Path.Combine(Repository.Root, "Raft.Specs/Tools/Measure/slow-fsync.c");
         Tool.Run(_folder, "cc", "-O", "-o", program, source).GetAwaiter().GetResult();
         return program;
     }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Measures the restart of a node with a long log, and then with a snapshot instead.</summary>
 /// <param name="Entries">The number of entries in the journal.</param>

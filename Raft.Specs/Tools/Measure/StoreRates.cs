@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Measures the key-value store alone, with commands as a node gives them. Each 64 MiB or 100,000 commands another

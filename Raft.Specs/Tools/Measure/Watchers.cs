@@ -5,8 +5,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Bench;
 using Raft.Host.Etcd.Protocol;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// Many watchers of one prefix, on all nodes, while a client writes at a fixed rate. Each value has the time at which
@@ -35,9 +36,9 @@ internal sealed class Watchers
             target.Nodes[stream / StreamsPerNode], (Count + stream) / streams, created))).ToList();
         using (created)
         {
-            Assert.True(created.Wait(Processes.ProcessCluster.MaxWait), "not all watches were created");
+            Assert.True(created.Wait(ProcessCluster.MaxWait), "not all watches were created");
             await Write(target.Leader);
-            var times = await Task.WhenAll(watching).WaitAsync(Processes.ProcessCluster.MaxWait);
+            var times = await Task.WhenAll(watching).WaitAsync(ProcessCluster.MaxWait);
             return [.. times.Chunk(StreamsPerNode).Select(Sum)];
         }
     }
@@ -52,7 +53,7 @@ internal sealed class Watchers
 
     private async Task Write(Uri leader)
     {
-        await using var target = new EtcdTarget(leader, clients: 1, Processes.ProcessCluster.MaxWait);
+        await using var target = new EtcdTarget(leader, clients: 1, ProcessCluster.MaxWait);
         var puts = new List<Task<BenchResult>>();
         _clock.Start();
         for (var number = 0; number < (WarmUpSeconds + Seconds) * PutsPerSecond; number++)

@@ -8,9 +8,9 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Storage;
-using Raft.Specs.Pure.Consensus;
+using Raft.Specs.Pure.Core.Consensus;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>The steps of a write, each for a batch of entries with values of 128 bytes.</summary>
 public class WriteSteps : IDisposable

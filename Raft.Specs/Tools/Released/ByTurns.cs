@@ -1,8 +1,8 @@
 using Raft.Host.Output;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 using Spectre.Console;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Three nodes of a released version and three present ones get the same loads by turns.</summary>
 /// <param name="Release">The released version, or null for the present one with <see cref="Setting"/>.</param>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// Callers that count in a dictionary: each reads a number and writes the next one. Each has a number of its own, and

@@ -4,7 +4,7 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// A user's program: callers that use containers, with a node of their group or as its client over Akka.Remote. It is

@@ -1,6 +1,6 @@
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>What the callers of <see cref="ContainerLoad"/> report, in all processes.</summary>
 internal sealed class ContainerReports

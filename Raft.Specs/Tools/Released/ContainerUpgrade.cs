@@ -1,12 +1,11 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Chaos;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
-using static Raft.Specs.Released.RollingUpgrade;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Tools.Released.RollingUpgrade;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// Programs with containers in an upgrade: three processes of <see cref="ContainerNode"/>, each with the present

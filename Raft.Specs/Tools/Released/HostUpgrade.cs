@@ -2,10 +2,10 @@ using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Actors.Store;
-using Raft.Specs.Chaos;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Nodes of Raft.Host in an upgrade. Their clients use HTTP and Akka.Remote.</summary>
 internal sealed class HostUpgrade : IUpgradeCluster

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>A request for a feature of Raft.Host.</summary>
 /// <param name="Level">The feature level that it needs.</param>

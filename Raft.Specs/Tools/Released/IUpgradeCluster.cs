@@ -1,6 +1,6 @@
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Three nodes, and clients that read and write all the time: see <see cref="RollingUpgrade"/>.</summary>
 internal interface IUpgradeCluster : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Three processes that began with a release, and writers that record each acknowledgement.</summary>
 internal interface IWritingCluster : IAsyncDisposable

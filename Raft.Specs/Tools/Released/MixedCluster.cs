@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Raft.Specs.Chaos;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Three nodes of which each runs the present version or a released one, with the same files.</summary>
 internal sealed class MixedCluster : IAsyncDisposable

@@ -1,9 +1,8 @@
 using System.Runtime.InteropServices;
-using Raft.Specs.Processes;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>A release or the working tree, with its compiled code.</summary>
 /// <param name="Source">The root of its source.</param>

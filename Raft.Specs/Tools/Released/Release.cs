@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// A version that people could install. What was stored with it must open in every later version, and a program written

@@ -1,8 +1,8 @@
 using Raft.Host.Output;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 using Spectre.Console;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// <c>./raft measure released</c>: how long clients wait during an upgrade, and how fast clients of released versions

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary><c>raft bench</c> of a released version, as a client over Akka.Remote.</summary>
 internal sealed class RemoteBench(HostProcess process) : IAsyncDisposable

@@ -4,7 +4,7 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Clients of a group over Akka.Remote, in an actor system of their own.</summary>
 internal sealed class RemoteClients : IAsyncDisposable

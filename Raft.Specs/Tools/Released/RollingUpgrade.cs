@@ -1,6 +1,6 @@
-using Raft.Specs.Chaos;
+using Raft.Specs.Tools.Chaos;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// Upgrades a cluster from a released version node by node, and goes back in the same way, while clients read and

@@ -1,6 +1,6 @@
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>How much of the machine an upgrade has.</summary>
 /// <param name="Elections">The nodes' settings for elections.</param>

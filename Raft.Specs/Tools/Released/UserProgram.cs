@@ -1,6 +1,6 @@
 using System.Runtime.Loader;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>
 /// A process that runs the samples of a release with the present library. Their data has the name of their assembly, so

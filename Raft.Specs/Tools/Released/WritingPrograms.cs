@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Protocol;
 using Raft.Persistence;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Released;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Three processes of <see cref="WritingNode"/>, compiled with a release or with this build.</summary>
 internal sealed class WritingPrograms : IWritingCluster

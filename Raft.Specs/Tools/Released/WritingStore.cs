@@ -1,7 +1,7 @@
-using Raft.Specs.Chaos;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Released;
+namespace Raft.Specs.Tools.Released;
 
 /// <summary>Nodes of Raft.Host, and clients over HTTP.</summary>
 internal sealed class WritingStore(MixedCluster cluster, RestartClients clients) : IWritingCluster

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using Raft.Specs.Released;
-using Raft.Specs.Tidy;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Site;
+namespace Raft.Specs.Tools.Site;
 
 /// <summary><c>docs</c>: builds the web site with DocFX. A link that leads nowhere fails it.</summary>
 internal static class DocsVerb

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Raft.Specs.Site;
+namespace Raft.Specs.Tools.Site;
 
 /// <summary>
 /// Turns the repository's Markdown into the pages of the site. They keep their paths, so links between them need no

@@ -1,7 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>Compiles code with references to the assemblies that the specs use, but not to the specs.</summary>
 internal static class Compiler

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Raft.Host.Output;
 using Spectre.Console;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>
 /// A verb that starts processes and runs for minutes. It shows its progress, and cleans up after Ctrl-C.

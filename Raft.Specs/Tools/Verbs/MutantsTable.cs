@@ -1,6 +1,6 @@
-using Raft.Specs.Simulation.Mutants;
+using Raft.Specs.Tools.Simulation.Mutants;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary><c>./raft simulate --mutants</c>: the proof that finds each mutant.</summary>
 internal static class MutantsTable

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary><c>./raft simulate --operator</c>: runs seeds with an operator, and prints which pairs met.</summary>
 internal static class OperatorTable

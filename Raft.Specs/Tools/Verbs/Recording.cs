@@ -6,7 +6,7 @@ using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>
 /// Records a simulated run for the dashboard ("Open recording"). A long recording has only the end of the run, because

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Groups.Shards.Restore;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary><c>./raft simulate --shard-restore</c>: runs seeds, and prints what they have covered.</summary>
 internal static class ShardRestoreTable

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Raft.Host.Configuration;
-using Raft.Specs.Pure.Journal;
-using Raft.Specs.Simulation.Store;
+using Raft.Specs.Pure.Persistence;
+using Raft.Specs.Tools.Simulation.Store;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>The options of <c>./raft simulate</c>.</summary>
 internal sealed record SimulateOptions

@@ -1,10 +1,13 @@
 using System.Globalization;
 using Raft.Host.Output;
+using Raft.Specs.Pure.Groups.Shards.Placement;
+using Raft.Specs.Pure.Groups.Shards.Restore;
 using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
 using Raft.Testing.Simulation;
 using Spectre.Console;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary><c>./raft simulate</c>: runs many seeds, or prints the trace of one.</summary>
 internal static class SimulateVerb

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>
 /// <c>./raft simulate --slips</c>: runs seeds with one slip each, and prints how each slip has ended.

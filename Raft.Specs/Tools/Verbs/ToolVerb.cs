@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using Raft.Host.Cli;
 
-namespace Raft.Specs.Verbs;
+namespace Raft.Specs.Tools.Verbs;
 
 /// <summary>A command of a clone. It has the parser, the help and the usage errors of the program's commands.</summary>
 internal sealed class ToolVerb(string name, string description, params string[] examples)

@@ -127,8 +127,8 @@ internal sealed class RequestServer(
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {
-        if (node.Settings.Shard?.VetoOf(call.ShardNumber, call.Shards) is { } veto)
-            requests.Limits.Warn("A ShardedClient lists its shards out of order", veto);
+        if (node.Settings.Shard?.WarningOf(call.ShardNumber, call.Shards) is { } warning)
+            requests.Limits.Warn("A ShardedClient lists its shards out of order", warning);
         switch (call.Request)
         {
             case ClientCommand or OpenSession or ChangeMembership or TransferLeadership or ReadLog or GetStateHash

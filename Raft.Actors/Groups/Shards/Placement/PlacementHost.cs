@@ -209,8 +209,8 @@ internal sealed class PlacementHost(
     {
         var own = set.Self.Entry;
         if (set.Hosts.FirstOrDefault(host => host.Report?.Heard.Contains(own.Node) == true && host.Report.Hosts.Any(
-            one => one.Node == own.Node && one.Address != own.Address && one.Disk != own.Disk)) is { } digest)
-            return $"{digest.Node} knows another process as {own.Node}. Give each host its own raft.node";
+            one => one.Node == own.Node && one.Address != own.Address && one.Disk != own.Disk)) is { } witness)
+            return $"{witness.Node} knows another process as {own.Node}. Give each host its own raft.node";
         // A host that is being drained still plans for the shards that it leads.
         var counted = set.Hosts
             .Where(host => !host.IsGone && (!host.IsRemoved || set.HeldBy(host.Node).Any())).ToList();

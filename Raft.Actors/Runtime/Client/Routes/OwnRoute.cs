@@ -42,7 +42,9 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
                 Look(now);
                 break;
             case NodeStatus status: Continue(_failover.History, _failover.Heard(status), now); break;
-            case DisassociatedEvent gone when _failover.ConnectionLost(gone.RemoteAddress): Calls.NodeChanged(now); break;
+            case DisassociatedEvent gone when _failover.ConnectionLost(gone.RemoteAddress):
+                Calls.NodeChanged(now);
+                break;
             case Terminated ended when ended.ActorRef.Equals(_failover.Own?.Actor): EndCallsOf(_failover.Own); break;
             default: return message is Terminated or DisassociatedEvent;
         }

@@ -8,7 +8,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.AspNetCore;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.AspNetCore.DataProtection;
 
 /// <summary>The keys of ASP.NET Core's Data Protection in a group, in real hosts.</summary>
 public sealed class DataProtectionSpecs

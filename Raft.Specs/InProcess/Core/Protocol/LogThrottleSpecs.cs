@@ -1,6 +1,6 @@
 using Raft.Actors.Timing;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Core.Protocol;
 
 /// <summary>The throttle that the library and the program use for repeated log lines.</summary>
 public sealed class LogThrottleSpecs

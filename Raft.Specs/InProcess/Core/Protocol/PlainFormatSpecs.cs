@@ -10,8 +10,8 @@ using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Replicated;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.Protocol;
-using Raft.Specs.Pure.Replicated;
+using Raft.Specs.Pure.Core.Protocol;
+using Raft.Specs.Pure.Stores.Replicated;
 using Raft.Wire;
 using EntryKind = Raft.Actors.Protocol.EntryKind;
 using Kept = Raft.Actors.Store;
@@ -19,7 +19,7 @@ using KeyValueItem = Raft.Actors.Machines.KeyValueItem;
 using LedgerSnapshot = Raft.Actors.Protocol.LedgerSnapshot;
 using LogEntry = Raft.Actors.Protocol.LogEntry;
 
-namespace Raft.Specs.Library.Protocol;
+namespace Raft.Specs.InProcess.Core.Protocol;
 
 /// <summary>
 /// The formats without field numbers. <c>plain.txt</c> has examples of each: its bytes, and the fields that the schema
@@ -147,7 +147,7 @@ public sealed class PlainFormatSpecs
     [Fact]
     public async Task A_backup_is_a_line_a_record_without_log_and_the_image()
     {
-        var snapshot = Enumerable.Range(1, 100).Select(seed => new Samples(seed).Draw<LedgerSnapshot>())
+        var snapshot = Enumerable.Range(1, 100).Select(seed => new RandomValues(seed).Draw<LedgerSnapshot>())
             .First(drawn => drawn.Tail.Count > 0);
         using var backup = new Backup(snapshot, new MemoryStream("image"u8.ToArray()));
         using var file = new MemoryStream();

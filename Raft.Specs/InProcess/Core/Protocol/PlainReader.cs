@@ -3,7 +3,7 @@ using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
-namespace Raft.Specs.Library.Protocol;
+namespace Raft.Specs.InProcess.Core.Protocol;
 
 /// <summary>
 /// Reads the formats without field numbers, as <c>raft.proto</c> describes them: field by field, in the order of the

@@ -2,10 +2,10 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Specs.Pure.Protocol;
+using Raft.Specs.Pure.Core.Protocol;
 using Raft.Wire;
 
-namespace Raft.Specs.Library.Protocol;
+namespace Raft.Specs.InProcess.Core.Protocol;
 
 /// <summary>
 /// Compares raft.proto with RaftCodec: Google's implementation reads our bytes and writes them again.
@@ -14,7 +14,7 @@ public class SchemaSpecs
 {
     private const int RecordHeaderBytes = 5;
 
-    public static TheoryData<string> Types => [.. Samples.Types.Select(t => t.FullName!)];
+    public static TheoryData<string> Types => [.. RandomValues.Types.Select(t => t.FullName!)];
 
     [Theory]
     [MemberData(nameof(Types))]
@@ -23,7 +23,7 @@ public class SchemaSpecs
         var schema = SchemaOf(RoundTripSpecs.TypeOf(type));
         for (var seed = 0; seed < 100; seed++)
         {
-            var message = new Samples(seed).Draw(RoundTripSpecs.TypeOf(type));
+            var message = new RandomValues(seed).Draw(RoundTripSpecs.TypeOf(type));
             var written = Body(message);
             var theirs = schema.Parser.WithDiscardUnknownFields(true).ParseFrom(written).ToByteArray();
             Assert.Equal(Convert.ToHexString(written), Convert.ToHexString(theirs));
@@ -51,7 +51,7 @@ public class SchemaSpecs
 
     private static byte[] Body(object message)
     {
-        var isRecord = Samples.IsRecord(message.GetType());
+        var isRecord = RandomValues.IsRecord(message.GetType());
         return RaftCodec.Encode(message)[(isRecord ? RecordHeaderBytes : 0)..];
     }
 }

@@ -4,9 +4,9 @@ using Akka.Serialization;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Specs.Pure.Protocol;
+using Raft.Specs.Pure.Core.Protocol;
 
-namespace Raft.Specs.Library.Protocol;
+namespace Raft.Specs.InProcess.Core.Protocol;
 
 /// <summary>All types of Raft have their own serializer in Akka. None of them uses the JSON serializer.</summary>
 public sealed class SerializerSpecs : IDisposable
@@ -24,25 +24,27 @@ public sealed class SerializerSpecs : IDisposable
 
     [Fact]
     public void The_configuration_binds_every_type_to_our_own_serializer() =>
-        Assert.All(Samples.Types, type => Assert.Equal(RaftSerializer.SerializerId, SerializerIn(_configured, type)));
+        Assert.All(RandomValues.Types, type =>
+            Assert.Equal(RaftSerializer.SerializerId, SerializerIn(_configured, type)));
 
     [Fact]
     public void A_system_that_was_started_without_our_configuration_gets_the_bindings_with_the_extension()
     {
-        Assert.All(Samples.Types, type => Assert.Equal(JsonSerializerId, SerializerIn(_embedding, type)));
+        Assert.All(RandomValues.Types, type => Assert.Equal(JsonSerializerId, SerializerIn(_embedding, type)));
 
         RaftGroups.For(_embedding);
 
-        Assert.All(Samples.Types, type => Assert.Equal(RaftSerializer.SerializerId, SerializerIn(_embedding, type)));
+        Assert.All(RandomValues.Types, type =>
+            Assert.Equal(RaftSerializer.SerializerId, SerializerIn(_embedding, type)));
     }
 
     [Fact]
     public void Every_type_is_unchanged_after_serialization_by_Akka()
     {
         RaftGroups.For(_embedding);
-        Assert.All(Samples.Types, type =>
+        Assert.All(RandomValues.Types, type =>
         {
-            var message = new Samples(3).Draw(type);
+            var message = new RandomValues(3).Draw(type);
             var serializer = (SerializerWithStringManifest)_configured.Serialization.FindSerializerFor(message);
             var read = _embedding.Serialization.Deserialize(
                 serializer.ToBinary(message), serializer.Identifier, serializer.Manifest(message));

@@ -2,9 +2,9 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
-using Raft.Specs.Pure.Autopilot;
+using Raft.Specs.Pure.Groups.Autopilot;
 
-namespace Raft.Specs.Library.Autopilot;
+namespace Raft.Specs.InProcess.Groups.Autopilot;
 
 /// <summary>The status that autopilot reports, and the nodes that it downs in Akka.Cluster.</summary>
 public sealed class AutopilotDecisionSpecs

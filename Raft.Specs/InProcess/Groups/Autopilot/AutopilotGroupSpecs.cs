@@ -10,9 +10,9 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.Autopilot;
+namespace Raft.Specs.InProcess.Groups.Autopilot;
 
 /// <summary>
 /// Actor systems in one Akka.Cluster with the configuration <c>hocon/cluster.conf</c>. They know only one seed
@@ -167,7 +167,7 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         }
         """)
         .WithFallback(ConfigurationFactory.ParseString(
-            File.ReadAllText(Path.Combine(Tidy.Repository.Root, "hocon", "cluster.conf"))))
+            File.ReadAllText(Path.Combine(Repository.Root, "hocon", "cluster.conf"))))
         .WithFallback(RaftSettings.DefaultConfig());
 
     private Task<KeyValueReply> Write(string node, string key) =>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Raft.Actors;
 
-namespace Raft.Specs.Embedding.Backups;
+namespace Raft.Specs.InProcess.Groups.Backups;
 
 /// <summary>Object storage in memory.</summary>
 internal sealed class Bucket : IRaftBackupTarget

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Storage;
-using Raft.Specs.Embedding.Admin;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Backups;
+namespace Raft.Specs.InProcess.Groups.Backups;
 
 /// <summary>Backups on a schedule in a real host.</summary>
 public sealed class HostedBackupSpecs
@@ -31,7 +31,7 @@ public sealed class HostedBackupSpecs
         var file = Path.Combine(shop.Folder, name);
         await File.WriteAllBytesAsync(file, bytes);
         Assert.Matches(@"^raft-\d{8}T\d{9}Z-journal\.raft$", name);
-        Assert.Equal(0, (await Cli.Run("verify", file)).Code);
+        Assert.Equal(0, (await CliRun.Run("verify", file)).Code);
     }
 
     [Fact]

@@ -4,11 +4,10 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
-using Raft.Specs.Embedding.Problems;
 using Raft.Testing;
-using Fault = Raft.Testing.VirtualTime.Fault;
+using DiskFault = Raft.Testing.VirtualTime.Fault;
 
-namespace Raft.Specs.Embedding.Backups;
+namespace Raft.Specs.InProcess.Groups.Backups;
 
 /// <summary>Backups on a schedule, with real nodes and files in virtual time.</summary>
 public sealed class ScheduledBackupSpecs : IDisposable
@@ -96,7 +95,7 @@ public sealed class ScheduledBackupSpecs : IDisposable
         using var ward = new Ward("slow");
         ward.Start(nodes: 1, hocon: Hocon);
         ward.Pass(20);
-        ward.Cluster.World.Disk.Faults.Rule = (_, _) => Fault.Slow(TimeSpan.FromSeconds(1.2));
+        ward.Cluster.World.Disk.Faults.Rule = (_, _) => DiskFault.Slow(TimeSpan.FromSeconds(1.2));
 
         for (var end = ward.Cluster.Now + TimeSpan.FromSeconds(75); ward.Cluster.Now < end;)
             ward.Count();

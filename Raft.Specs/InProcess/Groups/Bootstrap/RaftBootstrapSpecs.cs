@@ -2,7 +2,7 @@ using Raft.Actors;
 using Raft.Testing;
 using Shop;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Bootstrap;
 
 /// <summary>The call that gives the order, in virtual time.</summary>
 public sealed class RaftBootstrapSpecs : IDisposable

@@ -1,7 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Runtime.Node;
+using Raft.Specs.InProcess.Runtime.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Groups.Offline;
 
 /// <summary>A backup that is restored on a node that cannot take it, with real files.</summary>
 public sealed class RestoreSpecs : IAsyncLifetime
@@ -108,7 +110,7 @@ public sealed class RestoreSpecs : IAsyncLifetime
         var report = await _node.Replay(machine);
 
         Assert.NotNull(report.Damage);
-        Assert.Equal("1", Node.KeyValues.ContentOf(machine)["x"]);
+        Assert.Equal("1", KeyValues.ContentOf(machine)["x"]);
     }
 
     [Fact]

@@ -1,8 +1,9 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>What else a host has, or has been through, keeps an empty shard or group from being founded.</summary>
 public sealed class EmptyShardFactsSpecs

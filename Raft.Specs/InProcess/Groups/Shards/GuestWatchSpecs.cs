@@ -1,8 +1,9 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using Raft.Specs.InProcess.AspNetCore;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>A host of a set without placement reports the shards that run on other hosts.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

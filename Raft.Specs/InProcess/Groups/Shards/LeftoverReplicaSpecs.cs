@@ -5,7 +5,7 @@ using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>
 /// Without placement, the copy of a moved shard stays until someone deletes it, and keeps its old class. Its log need

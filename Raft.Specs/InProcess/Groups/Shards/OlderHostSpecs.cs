@@ -2,9 +2,10 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>The restore of a shard with a member whose recorded version cannot take part.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

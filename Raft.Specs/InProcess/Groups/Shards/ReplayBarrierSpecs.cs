@@ -2,7 +2,7 @@ using Raft.Actors;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>The shards of a process take their roles only when none of them can refuse the release any more.</summary>
 public sealed class ReplayBarrierSpecs : IDisposable

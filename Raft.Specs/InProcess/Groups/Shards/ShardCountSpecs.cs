@@ -2,10 +2,11 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Testing;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>The number of shards is stored, and disks, peers and clients must agree on it.</summary>
 public sealed class ShardCountSpecs

@@ -1,7 +1,7 @@
 using Raft.Host.Bench;
 using Raft.Host.Client;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Bench;
 
 public sealed class BreakdownSpecs
 {

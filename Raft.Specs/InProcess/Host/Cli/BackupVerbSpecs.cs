@@ -1,6 +1,8 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Host.Http;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>
 /// <c>raft backup</c>: a file has all that was committed, and no newer backup is lost for an older one.
@@ -31,7 +33,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         var first = await Backup(file);
         var second = await Backup(file);
 
-        Assert.Equal(new Cli(0, $"{file} holds everything up to 42, from node-2\n", ""), first);
+        Assert.Equal(new CliRun(0, $"{file} holds everything up to 42, from node-2\n", ""), first);
         Assert.Equal(42, Raft.Actors.Client.Backup.Open(new MemoryStream(await File.ReadAllBytesAsync(file))).Index);
         Assert.Equal(2, second.Code);
         Assert.Equal("mine", await File.ReadAllTextAsync(victim));
@@ -66,7 +68,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
                 ? SpecProxy.Answer(context, 400, "application/problem+json", problem)
                 : proxy.Forward(context, Client.BaseAddress!));
 
-        var result = await Cli.RunPatiently("backup", file, "--nodes", old.Address);
+        var result = await CliRun.RunPatiently("backup", file, "--nodes", old.Address);
 
         Assert.Equal((isSaved, isSaved), (result.Code == 0, File.Exists(file)));
     }
@@ -253,6 +255,6 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         })
         .Order();
 
-    private Task<Cli> Backup(string file, params string[] options) => Cli.Run(
+    private Task<CliRun> Backup(string file, params string[] options) => CliRun.Run(
         ["backup", file, .. options, "--nodes", Client.BaseAddress!.ToString(), "--timeout", _timeout]);
 }

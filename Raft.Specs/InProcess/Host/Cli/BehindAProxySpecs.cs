@@ -2,8 +2,10 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Raft.AspNetCore;
 using Raft.Host.Client;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>The command line behind a proxy, or a load balancer that has a dead backend.</summary>
 public sealed class BehindAProxySpecs
@@ -22,10 +24,10 @@ public sealed class BehindAProxySpecs
                 : through.Forward(context, node.Address);
         });
 
-        var read = await Cli.Run("get", "ana", "--timeout", "60s", "--nodes", proxy.Address);
-        var written = await Cli.Run("set", "ana", "5", "--timeout", "60s", "--nodes", proxy.Address);
+        var read = await CliRun.Run("get", "ana", "--timeout", "60s", "--nodes", proxy.Address);
+        var written = await CliRun.Run("set", "ana", "5", "--timeout", "60s", "--nodes", proxy.Address);
 
-        Assert.Equal(new Cli(0, "4\n", ""), read);
+        Assert.Equal(new CliRun(0, "4\n", ""), read);
         Assert.Equal((4, 1), (written.Code, writes));
     }
 
@@ -55,8 +57,8 @@ public sealed class BehindAProxySpecs
             Assert.Equal("real\n", (await Run(own, "get", "orders/1")).Output);
 
         // On a busy machine, the first request for the status can be too slow.
-        Task<Cli> Run(string path, params string[] words) => Wait.For(
-            "a node responds", () => Cli.Run([.. words, "--nodes", proxy.Address + path, "--timeout", "60s"]),
+        Task<CliRun> Run(string path, params string[] words) => Wait.For(
+            "a node responds", () => CliRun.Run([.. words, "--nodes", proxy.Address + path, "--timeout", "60s"]),
             result => !result.Error.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
     }
 

@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
 using Raft.Host.Api;
 using Raft.Host.Bench;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public class BenchSpecs
 {
@@ -48,7 +50,7 @@ public class BenchSpecs
     {
         await using var node = await FakeNode.Start();
 
-        var bench = await Cli.Run(
+        var bench = await CliRun.Run(
             "bench", "--nodes", $"{node.Address}", "--clients", "1", "--count", "2000", "--warm-up", "0");
 
         Assert.Equal((0, ""), (bench.Code, bench.Error));
@@ -60,7 +62,7 @@ public class BenchSpecs
     {
         await using var node = await FakeNode.Start();
 
-        var bench = await Cli.Run(
+        var bench = await CliRun.Run(
             "bench", "--nodes", $"{node.Address}", "--count", "50", "--warm-up", "0", "--breakdown", "--json");
 
         var breakdown = JsonNode.Parse(bench.Output)![0]!["breakdown"]!;
@@ -74,16 +76,16 @@ public class BenchSpecs
         await node.Set("bench-mark", "1");
         string[] run = ["bench", "--nodes", $"{node.Address}", "--count", "50", "--keys", "9", "--warm-up", "0"];
 
-        await Cli.Run([.. run, "--keep-keys"]);
+        await CliRun.Run([.. run, "--keep-keys"]);
         Assert.Equal(10, (await Keys(node)).Length);
-        await Cli.Run(run);
+        await CliRun.Run(run);
 
         Assert.Equal(["bench-mark"], await Keys(node));
     }
 
     private static async Task<string[]> Keys(FakeNode node)
     {
-        var shown = await Cli.Run("show", "--nodes", $"{node.Address}");
+        var shown = await CliRun.Run("show", "--nodes", $"{node.Address}");
         return [.. shown.Output.Split('\n')[..^1].Select(line => line.Split('\t')[0])];
     }
 
@@ -115,7 +117,7 @@ public class BenchSpecs
     [InlineData("--secret-file: needs --transport akka", "--secret-file", "secret")]
     public async Task An_unsupported_request_is_refused_in_one_line(string line, params string[] arguments)
     {
-        Assert.Equal(new Cli(ExitCode.Usage, "", $"raft: {line}\n"), await Cli.Run(["bench", .. arguments]));
+        Assert.Equal(new CliRun(ExitCode.Usage, "", $"raft: {line}\n"), await CliRun.Run(["bench", .. arguments]));
     }
 
     [Theory]
@@ -125,7 +127,7 @@ public class BenchSpecs
     {
         var address = string.Format(null, node, FreePort.Next());
 
-        var run = await Cli.Run(
+        var run = await CliRun.Run(
             "bench", "--transport", transport, "--nodes", address, "--duration", "100ms", "--warm-up", "0", "--json");
 
         Assert.Equal(ExitCode.Unavailable, run.Code);

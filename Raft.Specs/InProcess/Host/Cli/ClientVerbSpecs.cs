@@ -3,8 +3,11 @@ using System.Text.Json;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Http;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public sealed class ClientVerbSpecs : HttpFixture
 {
@@ -13,8 +16,8 @@ public sealed class ClientVerbSpecs : HttpFixture
     [Fact]
     public async Task Get_prints_the_value_and_nothing_else()
     {
-        Assert.Equal(new Cli(0, "ana set to 4\n", ""), await Cli.Run("set", "ana", "4", "--nodes", Nodes));
-        Assert.Equal(new Cli(0, "4\n", ""), await Cli.Run("get", "ana", "--nodes", Nodes));
+        Assert.Equal(new CliRun(0, "ana set to 4\n", ""), await CliRun.Run("set", "ana", "4", "--nodes", Nodes));
+        Assert.Equal(new CliRun(0, "4\n", ""), await CliRun.Run("get", "ana", "--nodes", Nodes));
     }
 
     [Theory]
@@ -28,53 +31,55 @@ public sealed class ClientVerbSpecs : HttpFixture
     [InlineData("[k]", "a=b:c")]
     public async Task Keys_and_values_arrive_unchanged(string key, string value)
     {
-        await Cli.Run("set", key, value, "--nodes", Nodes);
+        await CliRun.Run("set", key, value, "--nodes", Nodes);
 
-        Assert.Equal(value + "\n", (await Cli.Run("get", key, "--nodes", Nodes)).Output);
+        Assert.Equal(value + "\n", (await CliRun.Run("get", key, "--nodes", Nodes)).Output);
     }
 
     [Fact]
     public async Task A_value_may_look_like_an_option()
     {
-        await Cli.Run("set", "--nodes", Nodes, "n", "--", "--json");
+        await CliRun.Run("set", "--nodes", Nodes, "n", "--", "--json");
 
-        Assert.Equal("--json\n", (await Cli.Run("get", "n", "--nodes", Nodes)).Output);
+        Assert.Equal("--json\n", (await CliRun.Run("get", "n", "--nodes", Nodes)).Output);
     }
 
     [Fact]
     public async Task A_missing_key_is_exit_code_1_with_the_reason_on_standard_error()
     {
         Assert.Equal(
-            new Cli(1, "", "raft: There is no key 'nobody'.\n"), await Cli.Run("get", "nobody", "--nodes", Nodes));
+            new CliRun(
+                1, "", "raft: There is no key 'nobody'.\n"), await CliRun.Run("get", "nobody", "--nodes", Nodes));
         Assert.Equal(
-            new Cli(1, "", "raft: There is no key 'nobody'.\n"), await Cli.Run("delete", "nobody", "--nodes", Nodes));
+            new CliRun(
+                1, "", "raft: There is no key 'nobody'.\n"), await CliRun.Run("delete", "nobody", "--nodes", Nodes));
     }
 
     [Fact]
     public async Task A_timeout_over_the_limit_of_a_node_is_no_error()
     {
-        Assert.Equal(0, (await Cli.Run("set", "ana", "4", "--nodes", Nodes, "--timeout", "90s")).Code);
+        Assert.Equal(0, (await CliRun.Run("set", "ana", "4", "--nodes", Nodes, "--timeout", "90s")).Code);
     }
 
     [Fact]
     public async Task Delete_removes_a_key()
     {
-        await Cli.Run("set", "d", "8", "--nodes", Nodes);
+        await CliRun.Run("set", "d", "8", "--nodes", Nodes);
 
-        Assert.Equal(new Cli(0, "d deleted\n", ""), await Cli.Run("delete", "d", "--nodes", Nodes));
-        Assert.Equal(1, (await Cli.Run("get", "d", "--nodes", Nodes)).Code);
+        Assert.Equal(new CliRun(0, "d deleted\n", ""), await CliRun.Run("delete", "d", "--nodes", Nodes));
+        Assert.Equal(1, (await CliRun.Run("get", "d", "--nodes", Nodes)).Code);
     }
 
     [Fact]
     public async Task Show_prints_one_line_for_each_item_with_any_value()
     {
-        await Cli.Run("set", "a/1", "one\ntwo", "--nodes", Nodes);
-        await Cli.Run("set", "b", "2", "--nodes", Nodes);
+        await CliRun.Run("set", "a/1", "one\ntwo", "--nodes", Nodes);
+        await CliRun.Run("set", "b", "2", "--nodes", Nodes);
         await Send(HttpMethod.Put, "/v1/kv/a%2F2", [0xFF, 0xFE]);
 
         Assert.Equal(
-            "a/1\tone\\u000atwo\t1\na/2\t(2 bytes)\t3\n", (await Cli.Run("show", "a/", "--nodes", Nodes)).Output);
-        Assert.Equal(3, (await Cli.Run("show", "--nodes", Nodes)).Output.Split('\n').Length - 1);
+            "a/1\tone\\u000atwo\t1\na/2\t(2 bytes)\t3\n", (await CliRun.Run("show", "a/", "--nodes", Nodes)).Output);
+        Assert.Equal(3, (await CliRun.Run("show", "--nodes", Nodes)).Output.Split('\n').Length - 1);
     }
 
     [Fact]
@@ -83,7 +88,7 @@ public sealed class ClientVerbSpecs : HttpFixture
         for (var n = 0; n < KeyValueLimits.MaxPageItems + 5; n++)
             await Store.Client.Put($"key-{n:D5}", Encoding.UTF8.GetBytes("x"), null, null, TimeSpan.FromSeconds(1));
 
-        var shown = await Cli.Run("show", "--nodes", Nodes, "--json");
+        var shown = await CliRun.Run("show", "--nodes", Nodes, "--json");
 
         var items = JsonDocument.Parse(shown.Output).RootElement.GetProperty("items");
         Assert.Equal(KeyValueLimits.MaxPageItems + 5, items.GetArrayLength());
@@ -93,19 +98,19 @@ public sealed class ClientVerbSpecs : HttpFixture
     public async Task With_JSON_a_verb_prints_the_answer_of_the_API()
     {
         Assert.Equal("""{"key":"k","index":1,"term":7}""" + "\n",
-            (await Cli.Run("set", "k", "v", "--json", "--nodes", Nodes)).Output);
+            (await CliRun.Run("set", "k", "v", "--json", "--nodes", Nodes)).Output);
         Assert.Equal(
             """{"key":"k","value":"v","index":1,"term":7}""" + "\n",
-            (await Cli.Run("get", "k", "--json", "--nodes", Nodes)).Output);
+            (await CliRun.Run("get", "k", "--json", "--nodes", Nodes)).Output);
         Assert.Equal(
             """{"key":"k","index":2,"term":7,"deleted":true}""" + "\n",
-            (await Cli.Run("delete", "k", "--json", "--nodes", Nodes)).Output);
+            (await CliRun.Run("delete", "k", "--json", "--nodes", Nodes)).Output);
     }
 
     [Fact]
     public async Task With_JSON_an_error_is_JSON_too()
     {
-        var missing = await Cli.Run("get", "k", "--json", "--nodes", Nodes);
+        var missing = await CliRun.Run("get", "k", "--json", "--nodes", Nodes);
 
         Assert.Equal((1, ""), (missing.Code, missing.Output));
         Assert.Equal(404, JsonDocument.Parse(missing.Error).RootElement.GetProperty("status").GetInt32());
@@ -114,10 +119,10 @@ public sealed class ClientVerbSpecs : HttpFixture
     [Fact]
     public async Task A_conditional_set_after_another_write_is_exit_code_1()
     {
-        await Cli.Run("set", "k", "one", "--nodes", Nodes);
+        await CliRun.Run("set", "k", "one", "--nodes", Nodes);
 
-        Assert.Equal(1, (await Cli.Run("set", "k", "no", "--if-index", "0", "--nodes", Nodes)).Code);
-        Assert.Equal(0, (await Cli.Run("set", "k", "two", "--if-index", "1", "--nodes", Nodes)).Code);
+        Assert.Equal(1, (await CliRun.Run("set", "k", "no", "--if-index", "0", "--nodes", Nodes)).Code);
+        Assert.Equal(0, (await CliRun.Run("set", "k", "two", "--if-index", "1", "--nodes", Nodes)).Code);
     }
 
     [Fact]
@@ -125,13 +130,13 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         Store.Always = new CommandAnswer.NotCommitted("No leader was found.");
         var not = await Wait.For(
-            "the last attempt gets its answer", () => Cli.Run("set", "k", "v", "--nodes", Nodes, "--timeout", "4s"),
+            "the last attempt gets its answer", () => CliRun.Run("set", "k", "v", "--nodes", Nodes, "--timeout", "4s"),
             one => !one.Error.Contains("respond", StringComparison.Ordinal));
         Store.Always = new CommandAnswer.Unknown("The leader went away.");
-        var unknown = await Cli.Run("set", "k", "v", "--nodes", Nodes);
+        var unknown = await CliRun.Run("set", "k", "v", "--nodes", Nodes);
 
-        Assert.Equal(new Cli(3, "", "raft: No leader was found.\n"), not);
-        Assert.Equal(new Cli(4, "", "raft: outcome unknown: The leader went away.\n"), unknown);
+        Assert.Equal(new CliRun(3, "", "raft: No leader was found.\n"), not);
+        Assert.Equal(new CliRun(4, "", "raft: outcome unknown: The leader went away.\n"), unknown);
     }
 
     [Fact]
@@ -139,7 +144,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         Store.Always = new CommandAnswer.Unknown("The leader went away.");
 
-        await Cli.RunPatiently("set", "k", "v", "--nodes", Nodes);
+        await CliRun.RunPatiently("set", "k", "v", "--nodes", Nodes);
 
         Assert.Single(Store.Timeouts);
     }
@@ -149,18 +154,18 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         Assert.StartsWith(
             "raft: Cannot parse argument 'x' for option '--if-index' as a whole number\n",
-            (await Cli.Run("set", "k", "v", "--if-index", "x")).Error, StringComparison.Ordinal);
+            (await CliRun.Run("set", "k", "v", "--if-index", "x")).Error, StringComparison.Ordinal);
         Assert.Equal(
-            new Cli(2, "", "raft: --nodes: names no node; it must have an address such as http://127.0.0.1:8001\n"),
-            await Cli.Run("get", "k", "--nodes", ""));
+            new CliRun(2, "", "raft: --nodes: names no node; it must have an address such as http://127.0.0.1:8001\n"),
+            await CliRun.Run("get", "k", "--nodes", ""));
     }
 
     [Fact]
     public async Task A_request_that_the_API_refuses_is_exit_code_2()
     {
-        var refused = await Cli.Run("set", new string('k', 1025), "v", "--nodes", Nodes);
+        var refused = await CliRun.Run("set", new string('k', 1025), "v", "--nodes", Nodes);
 
-        Assert.Equal(new Cli(2, "", "raft: The key has 1025 bytes; at most 1024 are allowed.\n"), refused);
+        Assert.Equal(new CliRun(2, "", "raft: The key has 1025 bytes; at most 1024 are allowed.\n"), refused);
     }
 
     [Fact]
@@ -168,7 +173,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         var nodes = $"http://127.0.0.1:{FreePort.Next()},{Nodes}";
 
-        Assert.Equal(0, (await Cli.Run("set", "k", "v", "--nodes", nodes)).Code);
+        Assert.Equal(0, (await CliRun.Run("set", "k", "v", "--nodes", nodes)).Code);
     }
 
     [Fact]
@@ -178,12 +183,13 @@ public sealed class ClientVerbSpecs : HttpFixture
         var one = $"127.0.0.1:{FreePort.Next()}";
 
         Assert.Equal(
-            new Cli(3, "", $"raft: no node is running at http://{one}\n"), await Cli.Run("get", "k", "--nodes", one));
-        var get = await Cli.Run("get", "k", "--nodes", nodes);
+            new CliRun(
+                3, "", $"raft: no node is running at http://{one}\n"), await CliRun.Run("get", "k", "--nodes", one));
+        var get = await CliRun.Run("get", "k", "--nodes", nodes);
 
         Assert.Equal(3, get.Code);
         Assert.StartsWith("raft: no node is running at http://127.0.0.1:", get.Error, StringComparison.Ordinal);
-        Assert.Equal(3, (await Cli.Run("status", "--nodes", nodes)).Code);
+        Assert.Equal(3, (await CliRun.Run("status", "--nodes", nodes)).Code);
     }
 
     [Fact]
@@ -191,9 +197,9 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         var down = $"127.0.0.1:{FreePort.Next()}";
 
-        var led = await Cli.Run("status", "--nodes", $"{Nodes},{down}");
+        var led = await CliRun.Run("status", "--nodes", $"{Nodes},{down}");
         Status = Status! with { Leader = null };
-        var lone = await Cli.Run("status", "--nodes", Nodes);
+        var lone = await CliRun.Run("status", "--nodes", Nodes);
 
         Assert.Equal(0, led.Code);
         Assert.StartsWith(
@@ -208,9 +214,9 @@ public sealed class ClientVerbSpecs : HttpFixture
     public async Task Status_shows_a_leader_that_no_request_reached_and_no_opinion_of_a_follower()
     {
         Status = Status! with { Peers = [Peer(1), Peer(3)] };
-        var followers = await Cli.Run("status", "--nodes", Nodes);
+        var followers = await CliRun.Run("status", "--nodes", Nodes);
         Status = Status! with { Role = NodeRole.Leader, Leader = Status.Node };
-        var leaders = await Cli.Run("status", "--nodes", Nodes);
+        var leaders = await CliRun.Run("status", "--nodes", Nodes);
 
         Assert.EndsWith(
             "node-1\t127.0.0.1:9001 (peers)\tleader\t-\t-\t-\t-\t-\t-\n"
@@ -229,7 +235,7 @@ public sealed class ClientVerbSpecs : HttpFixture
         Operations.Delay = TimeSpan.FromSeconds(1);
 
         var result = await Wait.For(
-            "the machine adds no second of its own", () => Cli.Run("status", "--nodes", $"{Nodes},{other.Address}"),
+            "the machine adds no second of its own", () => CliRun.Run("status", "--nodes", $"{Nodes},{other.Address}"),
             one => !one.Output.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
 
         Assert.StartsWith(
@@ -240,13 +246,14 @@ public sealed class ClientVerbSpecs : HttpFixture
     public async Task Status_shows_what_autopilot_does_or_waits_for()
     {
         Operations.Autopilot = "Nothing to do: 3 voters";
-        Assert.Equal("raft: autopilot: Nothing to do: 3 voters\n", (await Cli.Run("status", "--nodes", Nodes)).Error);
+        Assert.Equal(
+            "raft: autopilot: Nothing to do: 3 voters\n", (await CliRun.Run("status", "--nodes", Nodes)).Error);
 
         Operations.Autopilot = "2 of the 3 nodes are up";
         Status = Status! with { Leader = null, Peers = [] };
 
         Assert.EndsWith(
-            "raft: No leader yet: 2 of the 3 nodes are up.\n", (await Cli.Run("status", "--nodes", Nodes)).Error);
+            "raft: No leader yet: 2 of the 3 nodes are up.\n", (await CliRun.Run("status", "--nodes", Nodes)).Error);
     }
 
     [Fact]
@@ -254,15 +261,15 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         var at = Client.BaseAddress!.Authority;
 
-        var result = await Cli.Run("get", "ana", "--nodes", $"https://{at}");
+        var result = await CliRun.Run("get", "ana", "--nodes", $"https://{at}");
 
-        Assert.Equal(new Cli(3, "", $"raft: {at} uses HTTP: use http://{at}\n"), result);
+        Assert.Equal(new CliRun(3, "", $"raft: {at} uses HTTP: use http://{at}\n"), result);
     }
 
     [Fact]
     public async Task Status_in_JSON_has_the_answer_of_each_node()
     {
-        var status = await Cli.Run("status", "--json", "--nodes", Nodes);
+        var status = await CliRun.Run("status", "--json", "--nodes", Nodes);
 
         var node = JsonDocument.Parse(status.Output).RootElement.GetProperty("nodes")[0];
         Assert.Equal("node-1", node.GetProperty("status").GetProperty("leader").GetString());

@@ -1,8 +1,9 @@
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>What an operator learns from the status of several nodes.</summary>
 public sealed class ClusterViewSpecs

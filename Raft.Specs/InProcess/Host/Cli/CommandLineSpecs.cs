@@ -1,6 +1,7 @@
-using Raft.Specs.Tidy;
+using Raft.Specs.Rules.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public sealed class CommandLineSpecs
 {
@@ -13,13 +14,13 @@ public sealed class CommandLineSpecs
     [Fact]
     public async Task Help_names_every_verb_and_what_the_exit_codes_mean()
     {
-        var help = await Cli.Run("--help");
+        var help = await CliRun.Run("--help");
 
         Assert.Equal((0, ""), (help.Code, help.Error));
         Assert.All(Verbs, verb => Assert.Contains($"\n  {verb} ", help.Output, StringComparison.Ordinal));
         Assert.All(help.Output.Split('\n'), line => Assert.InRange(line.Length, 0, 80));
         Assert.Contains("4  outcome unknown", help.Output, StringComparison.Ordinal);
-        Assert.Equal(help, await Cli.Run());
+        Assert.Equal(help, await CliRun.Run());
     }
 
     [Fact]
@@ -27,7 +28,7 @@ public sealed class CommandLineSpecs
     {
         foreach (var verb in Verbs)
         {
-            var help = await Cli.Run(verb, "--help");
+            var help = await CliRun.Run(verb, "--help");
 
             Assert.Equal(0, help.Code);
             Assert.Contains($"Examples:\n  ", help.Output, StringComparison.Ordinal);
@@ -42,7 +43,7 @@ public sealed class CommandLineSpecs
     {
         foreach (var verb in Verbs)
         {
-            var help = (await Cli.Run(verb, "--help")).Output.Replace(" \\\n", "", StringComparison.Ordinal);
+            var help = (await CliRun.Run(verb, "--help")).Output.Replace(" \\\n", "", StringComparison.Ordinal);
             foreach (var example in help[help.IndexOf("Examples:", StringComparison.Ordinal)..].Split('\n').Skip(1)
                 .TakeWhile(line => line.Length > 0))
             {
@@ -60,13 +61,14 @@ public sealed class CommandLineSpecs
     {
         foreach (var verb in Verbs.Except(
             ["demo", "node", "completion", "lab", "controller", "user", "quota", .. OfAClone]))
-            Assert.Contains("\n  --json ", (await Cli.Run(verb, "--help")).Output, StringComparison.Ordinal);
+            Assert.Contains("\n  --json ", (await CliRun.Run(verb, "--help")).Output, StringComparison.Ordinal);
 
-        var help = (await Cli.Run("watch", "--help")).Output;
+        var help = (await CliRun.Run("watch", "--help")).Output;
         Assert.True(
             help.IndexOf("--exact", StringComparison.Ordinal) < help.IndexOf("--nodes", StringComparison.Ordinal));
         Assert.Contains("Reconnects to another node", help, StringComparison.Ordinal);
-        Assert.DoesNotContain("Reconnects to another node", (await Cli.Run("--help")).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "Reconnects to another node", (await CliRun.Run("--help")).Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -78,7 +80,7 @@ public sealed class CommandLineSpecs
     [InlineData("[suggest:18]", "bench --transport ", "akka")]
     public async Task Tab_suggests_the_valid_words_at_the_cursor(string directive, string line, string offered)
     {
-        var result = await Cli.Run(directive, line);
+        var result = await CliRun.Run(directive, line);
 
         Assert.Equal((0, ""), (result.Code, result.Error));
         Assert.Contains(offered, result.Output.Split('\n'));
@@ -88,7 +90,7 @@ public sealed class CommandLineSpecs
     [Fact]
     public async Task Without_an_answer_and_without_a_node_option_the_error_says_what_to_do()
     {
-        var named = await Cli.Run("get", "ana", "--nodes", $"127.0.0.1:{FreePort.Next()}");
+        var named = await CliRun.Run("get", "ana", "--nodes", $"127.0.0.1:{FreePort.Next()}");
 
         Assert.Equal(3, named.Code);
         Assert.Single(named.Error.TrimEnd().Split('\n'));
@@ -103,7 +105,7 @@ public sealed class CommandLineSpecs
     [InlineData("frobnicate", "raft: there is no command 'frobnicate'\nTry: raft --help\n")]
     public async Task An_unknown_verb_is_exit_code_2(string verb, string message)
     {
-        Assert.Equal(new Cli(2, "", message), await Cli.Run(verb));
+        Assert.Equal(new CliRun(2, "", message), await CliRun.Run(verb));
     }
 
     [Theory]
@@ -114,20 +116,20 @@ public sealed class CommandLineSpecs
     public async Task A_misspelled_word_is_answered_with_a_suggestion_and_the_help_to_read(
         string message, string verb, params string[] line)
     {
-        Assert.Equal(new Cli(2, "", $"raft: {message}\nTry: raft {verb} --help\n"), await Cli.Run(line));
+        Assert.Equal(new CliRun(2, "", $"raft: {message}\nTry: raft {verb} --help\n"), await CliRun.Run(line));
     }
 
     [Fact]
     public async Task Help_is_also_a_verb()
     {
-        Assert.Equal(await Cli.Run("--help"), await Cli.Run("help"));
-        Assert.Equal(await Cli.Run("watch", "--help"), await Cli.Run("help", "watch"));
+        Assert.Equal(await CliRun.Run("--help"), await CliRun.Run("help"));
+        Assert.Equal(await CliRun.Run("watch", "--help"), await CliRun.Run("help", "watch"));
     }
 
     [Fact]
     public async Task Help_settings_prints_every_setting_of_a_node()
     {
-        var printed = (await Cli.Run("help", "settings")).Output;
+        var printed = (await CliRun.Run("help", "settings")).Output;
 
         var settings = Settings.Of("Raft.Actors").Concat(Settings.Of("Raft.Host")).ToList();
         Assert.True(settings.Count > 100);
@@ -147,7 +149,7 @@ public sealed class CommandLineSpecs
     [InlineData("demo", "--nodes", "none")]
     public async Task An_invalid_command_line_is_reported_in_one_line_with_the_help_to_read(params string[] line)
     {
-        var result = await Cli.Run(line);
+        var result = await CliRun.Run(line);
 
         Assert.Equal((2, ""), (result.Code, result.Output));
         Assert.Equal(2, result.Error.TrimEnd().Split('\n').Length);
@@ -162,7 +164,7 @@ public sealed class CommandLineSpecs
     [InlineData("set", "a", "b", "--if-index", "-1")]
     public async Task An_invalid_value_is_exit_code_2(params string[] line)
     {
-        var result = await Cli.Run(line);
+        var result = await CliRun.Run(line);
 
         Assert.Equal((2, ""), (result.Code, result.Output));
         Assert.Single(result.Error.TrimEnd().Split('\n'));

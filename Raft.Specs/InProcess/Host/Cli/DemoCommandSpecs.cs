@@ -1,7 +1,8 @@
 using Raft.Host.Configuration;
 using Raft.Host.Demo;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public sealed class DemoCommandSpecs : IDisposable
 {
@@ -21,8 +22,8 @@ public sealed class DemoCommandSpecs : IDisposable
         address.Publish(control.Access, node.Address.ToString().TrimEnd('/'));
 
         Assert.Equal(
-            new Cli(2, "", "raft: node-2 does not run: raft demo start node-2 starts it\n"),
-            await Cli.Run("demo", order, "node-2", "--data", _data));
+            new CliRun(2, "", "raft: node-2 does not run: raft demo start node-2 starts it\n"),
+            await CliRun.Run("demo", order, "node-2", "--data", _data));
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using Raft.Host.Demo;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public sealed class DemoFilesSpecs : IDisposable
 {
@@ -14,7 +14,7 @@ public sealed class DemoFilesSpecs : IDisposable
     {
         await File.WriteAllTextAsync(Path.Combine(_folder, "file"), "");
 
-        var demo = await Cli.Run("demo", "--data", Path.Combine(_folder, "file", "data"));
+        var demo = await CliRun.Run("demo", "--data", Path.Combine(_folder, "file", "data"));
 
         Assert.Equal(2, demo.Code);
         Assert.EndsWith("Use a folder that you may write.\n", demo.Error, StringComparison.Ordinal);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Raft.Host.Client;
 using Raft.Specs.Processes;
 
-namespace Raft.Specs.Host.Commands;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>A node that ends while a client connects to it.</summary>
 public sealed class EarlyResetSpecs

@@ -2,8 +2,10 @@ using System.CommandLine;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Cli;
+using Raft.Specs.InProcess.Host.Http;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>No command takes the response of a proxy or of an application's middleware for that of a node.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -146,11 +148,11 @@ public sealed class ForeignResponseSpecs : HttpFixture
         Assert.Contains("does not show the change", result.Error, StringComparison.Ordinal);
     }
 
-    private static async Task<Cli> Run(string command, string address, string timeout)
+    private static async Task<CliRun> Run(string command, string address, string timeout)
     {
         using var folder = TempFolder.Create("foreign");
         var words = command.Split(' ').Select(
             word => word == "FILE" ? Path.Combine(folder, "backup.raft") : word.Replace('·', ' '));
-        return await Cli.Run([.. words, "--nodes", address, "--timeout", timeout]).WaitAsync(Wait.Limit);
+        return await CliRun.Run([.. words, "--nodes", address, "--timeout", timeout]).WaitAsync(Wait.Limit);
     }
 }

@@ -5,8 +5,9 @@ using Raft.Host.Nodes;
 using Raft.Host.Output;
 using Raft.Host.Security;
 using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>The configuration files of a new cluster.</summary>
 public sealed class InitVerbSpecs : IDisposable
@@ -59,7 +60,7 @@ public sealed class InitVerbSpecs : IDisposable
     public async Task Each_machine_has_a_folder_with_what_it_needs_and_no_other_key()
     {
         var result = await Init("--nodes", "10.0.0.1,10.0.0.2", "--with-certificates");
-        await Cli.Run("init", "--add", "10.0.0.3", "--out", Out);
+        await CliRun.Run("init", "--add", "10.0.0.3", "--out", Out);
 
         var folders = Directory.GetDirectories(Path.Combine(Out, "machines")).Order(StringComparer.Ordinal).ToList();
         Assert.Equal(["node-1", "node-2", "node-3"], folders.Select(Path.GetFileName));
@@ -88,7 +89,7 @@ public sealed class InitVerbSpecs : IDisposable
         File.WriteAllText(
             common, File.ReadAllText(common).Replace("raft.example.com", "db.example.com", StringComparison.Ordinal));
 
-        var renewed = await Cli.Run("init", "--renew", "node-1", "--out", Out);
+        var renewed = await CliRun.Run("init", "--renew", "node-1", "--out", Out);
 
         Assert.Equal((0, ""), (renewed.Code, renewed.Error));
         var after = Certificate("node-1");
@@ -109,7 +110,7 @@ public sealed class InitVerbSpecs : IDisposable
         await Init("--nodes", "10.0.0.1,10.0.0.2", "--with-certificates");
         var before = Certificate("ca");
 
-        var renewed = await Cli.Run("init", "--renew", "ca", "--out", Out);
+        var renewed = await CliRun.Run("init", "--renew", "ca", "--out", Out);
 
         Assert.Equal((0, ""), (renewed.Code, renewed.Error));
         Assert.NotEqual(before.SerialNumber, Certificate("ca").SerialNumber);
@@ -127,7 +128,7 @@ public sealed class InitVerbSpecs : IDisposable
         var before = await File.ReadAllTextAsync(file);
         await File.WriteAllTextAsync(file, next.Certificate + before);
 
-        Assert.Equal(0, (await Cli.Run("init", "--renew", "ca", "--out", Out)).Code);
+        Assert.Equal(0, (await CliRun.Run("init", "--renew", "ca", "--out", Out)).Code);
 
         var after = await File.ReadAllTextAsync(file);
         Assert.EndsWith(next.Certificate, after, StringComparison.Ordinal);
@@ -141,7 +142,7 @@ public sealed class InitVerbSpecs : IDisposable
         await Init("--nodes", "1", "--with-certificates");
         var file = Path.Combine(Out, "clients", "shop.pem");
 
-        var written = await Cli.Run("init", "--client", "shop", "--out", Out);
+        var written = await CliRun.Run("init", "--client", "shop", "--out", Out);
 
         Assert.EndsWith("  etcdctl user add shop --no-password\n", written.Output, StringComparison.Ordinal);
         using var first = X509Certificate2.CreateFromPemFile(file, Path.ChangeExtension(file, "key"));
@@ -150,8 +151,8 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Null(PemFiles.Problem(first, [], security.Http!.Current().Clients!, false, forClients: true));
         Assert.NotNull(PemFiles.Problem(first, [], security.Peers!.Nodes(), forServers: true, forClients: true));
         foreach (var name in (string[])["shop", "node-1", "../ca", "ca"])
-            Assert.Equal((name, 2), (name, (await Cli.Run("init", "--client", name, "--out", Out)).Code));
-        Assert.Equal(0, (await Cli.Run("init", "--renew", "shop", "--out", Out)).Code);
+            Assert.Equal((name, 2), (name, (await CliRun.Run("init", "--client", name, "--out", Out)).Code));
+        Assert.Equal(0, (await CliRun.Run("init", "--renew", "shop", "--out", Out)).Code);
         using var second = X509CertificateLoader.LoadCertificateFromFile(file);
         Assert.NotEqual(first.SerialNumber, second.SerialNumber);
     }
@@ -162,8 +163,8 @@ public sealed class InitVerbSpecs : IDisposable
         await Init("--nodes", "2", "--with-certificates");
 
         Assert.Equal(
-            new Cli(2, "", "raft: --renew node-3: must be one of node-1, node-2, or ca for the CA\n"),
-            await Cli.Run("init", "--renew", "node-3", "--out", Out));
+            new CliRun(2, "", "raft: --renew node-3: must be one of node-1, node-2, or ca for the CA\n"),
+            await CliRun.Run("init", "--renew", "node-3", "--out", Out));
     }
 
     [Fact]
@@ -171,7 +172,7 @@ public sealed class InitVerbSpecs : IDisposable
     {
         await Init("--nodes", "3", "--trusted-network", "--name", "shop");
 
-        var added = await Cli.Run("init", "--add", "node-4=127.0.0.1", "--out", Out);
+        var added = await CliRun.Run("init", "--add", "node-4=127.0.0.1", "--out", Out);
 
         Assert.StartsWith("wrote 1 file for node-4 of shop\n", added.Output, StringComparison.Ordinal);
         Assert.EndsWith(" add node-4 127.0.0.1:9004\n", added.Output, StringComparison.Ordinal);
@@ -184,8 +185,8 @@ public sealed class InitVerbSpecs : IDisposable
         var copy = Path.Combine(Out, "machines/node-1/node-1.conf");
         await File.AppendAllTextAsync(copy, "raft.join = off # an edit without the end of its line");
 
-        var second = await Cli.Run("init", "--add", "10.0.0.2", "--out", Out);
-        var third = await Cli.Run("init", "--add", "10.0.0.3", "--out", Out);
+        var second = await CliRun.Run("init", "--add", "10.0.0.2", "--out", Out);
+        var third = await CliRun.Run("init", "--add", "10.0.0.3", "--out", Out);
 
         Assert.Equal(
             [0, 0, 0, 0, 0, 0],
@@ -241,7 +242,8 @@ public sealed class InitVerbSpecs : IDisposable
 
         var again = await Init("--nodes", "5");
 
-        Assert.Equal(new Cli(2, "", $"raft: --out {Out}: the folder is not empty; use an empty or new one\n"), again);
+        Assert.Equal(
+            new CliRun(2, "", $"raft: --out {Out}: the folder is not empty; use an empty or new one\n"), again);
         Assert.Equal(before, File.ReadAllText(Path.Combine(Out, "common.conf")));
         Assert.Equal(4, Written().Count());
     }
@@ -262,7 +264,7 @@ public sealed class InitVerbSpecs : IDisposable
         + "or --trusted-network if all of them may read and write everything")]
     public async Task Invalid_arguments_are_refused_and_nothing_is_written(string line, string problem)
     {
-        Assert.Equal(new Cli(2, "", $"raft: {problem}\n"), await Init(line.Split(' ')));
+        Assert.Equal(new CliRun(2, "", $"raft: {problem}\n"), await Init(line.Split(' ')));
         Assert.False(Directory.Exists(Out));
     }
 
@@ -300,7 +302,7 @@ public sealed class InitVerbSpecs : IDisposable
         Assert.Contains("raft.host.http.names", result.Error, StringComparison.Ordinal);
     }
 
-    private Task<Cli> Init(params string[] arguments) => Cli.Run(["init", "--out", Out, .. arguments]);
+    private Task<CliRun> Init(params string[] arguments) => CliRun.Run(["init", "--out", Out, .. arguments]);
 
     private IEnumerable<string> Written() => Files(Out);
 

@@ -1,6 +1,6 @@
 using Raft.Host.Shell;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>How the prompt handles each key.</summary>
 public sealed class LineReaderSpecs : IDisposable

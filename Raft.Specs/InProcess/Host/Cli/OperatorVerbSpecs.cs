@@ -1,8 +1,11 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Http;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>The commands of operators, with a node that accepts all of them.</summary>
 public sealed class OperatorVerbSpecs : HttpFixture
@@ -21,7 +24,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     {
         const string lines = "node-1\t127.0.0.1:9001\tvoter\nnode-2\t127.0.0.1:9002\tvoter\n";
 
-        Assert.Equal(new Cli(0, lines, ""), await Run("members"));
+        Assert.Equal(new CliRun(0, lines, ""), await Run("members"));
         Assert.Equal((await Get("/v1/members")).Text + "\n", (await Run("members", "--json")).Output);
     }
 
@@ -43,8 +46,8 @@ public sealed class OperatorVerbSpecs : HttpFixture
     [Fact]
     public async Task Only_a_member_can_be_promoted_or_removed()
     {
-        Assert.Equal(new Cli(1, "", "raft: node-9 is not a member.\n"), await Run("promote", "node-9"));
-        Assert.Equal(new Cli(1, "", "raft: node-9 is not a member.\n"), await Run("remove", "node-9"));
+        Assert.Equal(new CliRun(1, "", "raft: node-9 is not a member.\n"), await Run("promote", "node-9"));
+        Assert.Equal(new CliRun(1, "", "raft: node-9 is not a member.\n"), await Run("remove", "node-9"));
         Assert.Equal((await Run("remove", "node-9", "--json")).Error, (await Run("promote", "node-9", "--json")).Error);
     }
 
@@ -53,7 +56,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     {
         Operations.Answers.Enqueue(new CommandAnswer.Refused("a cluster needs at least one voter"));
 
-        Assert.Equal(new Cli(1, "", "raft: A cluster needs at least one voter.\n"), await Run("remove", "node-2"));
+        Assert.Equal(new CliRun(1, "", "raft: A cluster needs at least one voter.\n"), await Run("remove", "node-2"));
     }
 
     [Fact]
@@ -66,7 +69,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
 
         var moved = await Wait.For(
             "each step fits into the time",
-            () => Cli.Run("add", "node-1", "127.0.0.1:9009", "--nodes", Nodes, "--timeout", "2s"),
+            () => CliRun.Run("add", "node-1", "127.0.0.1:9009", "--nodes", Nodes, "--timeout", "2s"),
             one => one.Error.Contains("To undo", StringComparison.Ordinal));
 
         Assert.Equal(4, moved.Code);
@@ -76,8 +79,8 @@ public sealed class OperatorVerbSpecs : HttpFixture
     [Fact]
     public async Task Leadership_is_transferred()
     {
-        Assert.Equal(new Cli(0, "node-1 leads\n", ""), await Run("transfer", "node-1"));
-        Assert.Equal(new Cli(0, """{"leader":"node-1","term":4}""" + "\n", ""), await Run("transfer", "--json"));
+        Assert.Equal(new CliRun(0, "node-1 leads\n", ""), await Run("transfer", "node-1"));
+        Assert.Equal(new CliRun(0, """{"leader":"node-1","term":4}""" + "\n", ""), await Run("transfer", "--json"));
     }
 
     [Fact]
@@ -97,7 +100,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         ]);
 
         Assert.Equal(
-            new Cli(
+            new CliRun(
                 0,
                 "1\t1\tnoop\n2\t1\tcommand\tput a\\u0009b = one\\u000atwo  (session 1, 7)\n",
                 "raft: the log ends at 9: --from 3 shows more\n"),
@@ -122,7 +125,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     {
         var address = Client.BaseAddress!.Authority;
 
-        Assert.Equal(new Cli(0, $"node-2\t{address}\t7\t00000000000000ab\n", Without), await Run("hash"));
+        Assert.Equal(new CliRun(0, $"node-2\t{address}\t7\t00000000000000ab\n", Without), await Run("hash"));
 
         Operations.HashValue = null;
         Assert.Equal(1, (await Run("hash", "--index", "3")).Code);
@@ -152,7 +155,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
         await using var other = await OtherNode(odd);
         Status = sound;
 
-        await Cli.Run("transfer", "--nodes", $"{other.Address},{Nodes}");
+        await CliRun.Run("transfer", "--nodes", $"{other.Address},{Nodes}");
 
         Assert.Equal((0, 1), (odd.Orders.Count, Operations.Orders.Count));
     }
@@ -173,7 +176,7 @@ public sealed class OperatorVerbSpecs : HttpFixture
     [Fact]
     public async Task The_snapshot_verb_asks_every_node()
     {
-        Assert.Equal(new Cli(0, "node-2 has a snapshot up to 12\n", Without), await Run("snapshot"));
+        Assert.Equal(new CliRun(0, "node-2 has a snapshot up to 12\n", Without), await Run("snapshot"));
     }
 
     [Fact]
@@ -186,11 +189,11 @@ public sealed class OperatorVerbSpecs : HttpFixture
     }
 
     // On a busy machine a node can miss the short limit of a status.
-    private Task<Cli> Hash(LocalServer other) => Wait.For(
-        "both nodes answer", () => Cli.RunPatiently("hash", "--nodes", $"{Nodes},{other.Address}"),
+    private Task<CliRun> Hash(LocalServer other) => Wait.For(
+        "both nodes answer", () => CliRun.RunPatiently("hash", "--nodes", $"{Nodes},{other.Address}"),
         one => !one.Output.Contains(StatusProbe.NoAnswer, StringComparison.Ordinal));
 
-    private Task<Cli> Run(params string[] words) => Cli.Run([.. words, "--nodes", Nodes, "--timeout", "30s"]);
+    private Task<CliRun> Run(params string[] words) => CliRun.Run([.. words, "--nodes", Nodes, "--timeout", "30s"]);
 
     private static Member Node(int number) => new(new NodeId($"node-{number}"), $"127.0.0.1:900{number}");
 

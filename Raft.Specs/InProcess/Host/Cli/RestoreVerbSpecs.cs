@@ -3,9 +3,10 @@ using Raft.Actors.Client;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Cli;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary><c>raft restore</c> says what it does, and refuses what is evidently a slip.</summary>
 public sealed class RestoreVerbSpecs : IDisposable
@@ -61,7 +62,8 @@ public sealed class RestoreVerbSpecs : IDisposable
         var refused = await Store(file);
         var isUntouched = !Directory.Exists(Data);
         var forced = await Store(file, "--force");
-        var recovery = await Cli.Run("recover", "--yes", "--data", Data, "--config", Path.Combine(_folder, "a.conf"));
+        var recovery =
+            await CliRun.Run("recover", "--yes", "--data", Data, "--config", Path.Combine(_folder, "a.conf"));
 
         Assert.Equal((2, true, 0, 2), (refused.Code, isUntouched, forced.Code, recovery.Code));
         Assert.Contains("before an earlier restore of this data", refused.Error, StringComparison.Ordinal);
@@ -79,11 +81,11 @@ public sealed class RestoreVerbSpecs : IDisposable
         using (var old = Backup.Open(File.OpenRead(OfStore)))
             await new Backup(old.Snapshot with { History = new(7, 0), TakenMs = takenMs }, old.Image).SaveTo(file);
 
-        var history = (string?)JsonNode.Parse((await Cli.Run("verify", file, "--json")).Output)!["history"];
+        var history = (string?)JsonNode.Parse((await CliRun.Run("verify", file, "--json")).Output)!["history"];
 
         Assert.Matches("^[0-9a-f]{16}$", history);
         Assert.All(
-            [(await Cli.Run("verify", file)).Error, (await Store(file, "--dry-run")).Output],
+            [(await CliRun.Run("verify", file)).Error, (await Store(file, "--dry-run")).Output],
             text => Assert.Contains($"of history {history}, taken at {time}", text, StringComparison.Ordinal));
     }
 
@@ -100,8 +102,9 @@ public sealed class RestoreVerbSpecs : IDisposable
         string[] node =
             ["--config", settings, "--group", "shop", "--data", Data, "--set", "raft:members:a=127.0.0.1:9001"];
 
-        Cli[] runs =
-            [await Cli.Run(["restore", OfStore, "--force", .. node]), await Cli.Run(["recover", "--yes", .. node])];
+        CliRun[] runs =
+            [await CliRun.Run(
+                ["restore", OfStore, "--force", .. node]), await CliRun.Run(["recover", "--yes", .. node])];
 
         Assert.All(runs, run => Assert.True(run.Code == 0, run.Error));
         Assert.All(runs, run => Assert.Equal(isTold, run.Error.Contains("\"none\"", StringComparison.Ordinal)));
@@ -112,7 +115,7 @@ public sealed class RestoreVerbSpecs : IDisposable
     {
         string[] words = ["restore", OfStore, "--group", "journal", "--data", Data, "--dry-run"];
 
-        var (refused, forced) = (await Cli.Run(words), await Cli.Run([.. words, "--force"]));
+        var (refused, forced) = (await CliRun.Run(words), await CliRun.Run([.. words, "--force"]));
 
         Assert.Equal((2, 0), (refused.Code, forced.Code));
         Assert.Contains("store, and the group journal is a journal", refused.Error, StringComparison.Ordinal);
@@ -126,8 +129,8 @@ public sealed class RestoreVerbSpecs : IDisposable
             "appsettings.Staging.json", $$"""{ "raft": { "dataFolder": "{{Data.WithSlashes()}}" } }""");
         string[] words = ["restore", OfStore, "--config", usual, "--group", "journal", "--dry-run", "--force"];
 
-        var named = await Cli.Run([.. words, "--environment", "Staging"]);
-        var other = await Cli.Run([.. words, "--environment", "Production"]);
+        var named = await CliRun.Run([.. words, "--environment", "Staging"]);
+        var other = await CliRun.Run([.. words, "--environment", "Production"]);
 
         Assert.Contains($"read {usual} and {staging}", named.Error, StringComparison.Ordinal);
         Assert.Contains(Data, named.Output, StringComparison.Ordinal);
@@ -138,7 +141,7 @@ public sealed class RestoreVerbSpecs : IDisposable
         Assert.Equal([usual, usual], SettingsFiles.Of([usual, usual], "Staging").Read);
     }
 
-    private Task<Cli> Store(string file, params string[] more) => Cli.Run(
+    private Task<CliRun> Store(string file, params string[] more) => CliRun.Run(
     [
         "restore", file, "--data", Data, .. more, "--config",
         Write("a.conf", """raft { node = a, members { a = "127.0.0.1:9001", b = "127.0.0.1:9002" } }"""),

@@ -1,6 +1,6 @@
 using Raft.Host.Output;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>Commands that the program prints for the user to copy.</summary>
 public sealed class ShellHintSpecs

@@ -1,8 +1,9 @@
 using Raft.Actors.Protocol;
 using Raft.Host.Cli;
 using Raft.Host.Client;
+using Raft.Specs.InProcess.Host.Http;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>The exact answers at the prompt.</summary>
 public sealed class ShellSessionSpecs : HttpFixture

@@ -2,9 +2,10 @@ using System.CommandLine;
 using Raft.Host.Cli;
 using Raft.Host.Demo;
 using Raft.Host.Output;
+using Raft.Specs.InProcess.Host.Http;
 using Spectre.Console;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>How a terminal shows text from other users.</summary>
 public sealed class TerminalTextSpecs : HttpFixture

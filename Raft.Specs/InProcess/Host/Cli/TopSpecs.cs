@@ -3,8 +3,10 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Top;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary>The values that <c>raft top</c> computes from two statuses of a node.</summary>
 public sealed class TopSpecs
@@ -96,11 +98,11 @@ public sealed class TopSpecs
     /// A node that answers too late is shown as one that does not answer. That is right. On a busy machine the spec
     /// tries again.
     /// </summary>
-    private static async Task<Cli> Top(string nodes, params string[] more)
+    private static async Task<CliRun> Top(string nodes, params string[] more)
     {
         for (var clock = System.Diagnostics.Stopwatch.StartNew(); ;)
         {
-            var result = await Cli.Run(["top", "--once", "--interval", "100ms", "--nodes", nodes, .. more]);
+            var result = await CliRun.Run(["top", "--once", "--interval", "100ms", "--nodes", nodes, .. more]);
             var wasSlow = result.Output.Contains("no answer", StringComparison.Ordinal)
                 || result.Output.Split('\n').Any(line => line.StartsWith("node-1", StringComparison.Ordinal)
                     && line.Contains("\t-\t-\t-\t-", StringComparison.Ordinal));

@@ -2,8 +2,10 @@ using System.Text;
 using Raft.Host.Api;
 using Raft.Host.Cli;
 using Raft.Host.Configuration;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 /// <summary><c>raft txn</c> stores values as they are typed.</summary>
 public sealed class TxnStatementSpecs
@@ -51,9 +53,9 @@ public sealed class TxnStatementSpecs
     {
         await using var node = await FakeNode.Start();
 
-        var done = await Cli.Run(
+        var done = await CliRun.Run(
             "txn", """{"then":[{"put":"a","value":" 1 "},{"get":"a"}]}""", "--nodes", $"{node.Address}");
 
-        Assert.Equal(new Cli(0, "a\t 1 \ndone at 1\n", ""), done);
+        Assert.Equal(new CliRun(0, "a\t 1 \ndone at 1\n", ""), done);
     }
 }

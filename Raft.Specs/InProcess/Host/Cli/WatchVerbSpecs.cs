@@ -1,7 +1,9 @@
 using Raft.Host.Client;
 using Raft.Host.Live;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Cli;
 
 public sealed class WatchVerbSpecs
 {
@@ -17,10 +19,10 @@ public sealed class WatchVerbSpecs
         await node.Delete("ana");
 
         Assert.Equal(
-            new Cli(0, "1\tset\tana\t4\n2\tset\ttwo\\u000alines\tx\\u0009y\n3\tdelete\tana\n", ""),
+            new CliRun(0, "1\tset\tana\t4\n2\tset\ttwo\\u000alines\tx\\u0009y\n3\tdelete\tana\n", ""),
             await Watch(node, "--from", "1", "--count", "3"));
         Assert.Equal(
-            new Cli(0, "3\tdelete\tana\n", ""), await Watch(node, "ana", "--exact", "--from", "2", "--count", "1"));
+            new CliRun(0, "3\tdelete\tana\n", ""), await Watch(node, "ana", "--exact", "--from", "2", "--count", "1"));
         Assert.Equal(
             """
             {"event":"start","index":0,"node":"node-1"}
@@ -64,7 +66,7 @@ public sealed class WatchVerbSpecs
             await node.Set("b", "2");
         }
 
-        var watch = Cli.Run("watch", "--from", "1", "--count", "3", "--nodes", $"{first.Address},{other.Address}");
+        var watch = CliRun.Run("watch", "--from", "1", "--count", "3", "--nodes", $"{first.Address},{other.Address}");
         await first.DisposeAsync();
         await other.Set("c", "3");
 
@@ -85,7 +87,7 @@ public sealed class WatchVerbSpecs
                 context, 200, "text/event-stream", Events(int.Parse(context.Request.Query["from"]!, null)))
             : proxy.Forward(context, node.Address));
 
-        var result = await Cli.Run("watch", "--from", "5", "--count", "4", "--nodes", breaking.Address)
+        var result = await CliRun.Run("watch", "--from", "5", "--count", "4", "--nodes", breaking.Address)
             .WaitAsync(MaxWait);
 
         Assert.Equal((0, "5\tdelete\ta\n5\tdelete\tb\n5\tdelete\tc\n6\tdelete\ta\n"), (result.Code, result.Output));
@@ -98,9 +100,9 @@ public sealed class WatchVerbSpecs
     [Fact]
     public async Task Without_an_answer_the_watch_ends_at_its_timeout()
     {
-        var result = await Cli.Run("watch", "--nodes", $"127.0.0.1:{FreePort.Next()}", "--timeout", "300ms");
+        var result = await CliRun.Run("watch", "--nodes", $"127.0.0.1:{FreePort.Next()}", "--timeout", "300ms");
 
-        Assert.Equal(new Cli(3, "", "raft: no node responded within 300ms\n"), result);
+        Assert.Equal(new CliRun(3, "", "raft: no node responded within 300ms\n"), result);
     }
 
     [Theory]
@@ -110,8 +112,8 @@ public sealed class WatchVerbSpecs
     [InlineData("top", "--interval", "1ms")]
     [InlineData("completion", "tcsh")]
     public async Task An_invalid_argument_is_exit_code_2(params string[] line) =>
-        Assert.Equal(2, (await Cli.Run(line)).Code);
+        Assert.Equal(2, (await CliRun.Run(line)).Code);
 
-    private static Task<Cli> Watch(FakeNode node, params string[] more) =>
-        Cli.Run(["watch", "--nodes", $"{node.Address}", .. more]).WaitAsync(MaxWait);
+    private static Task<CliRun> Watch(FakeNode node, params string[] more) =>
+        CliRun.Run(["watch", "--nodes", $"{node.Address}", .. more]).WaitAsync(MaxWait);
 }

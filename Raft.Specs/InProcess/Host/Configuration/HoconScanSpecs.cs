@@ -1,7 +1,7 @@
 using Raft.Host.Configuration;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Configuration;
 
 /// <summary>The keys that the scan finds, and the valid files that it must not refuse.</summary>
 public class HoconScanSpecs

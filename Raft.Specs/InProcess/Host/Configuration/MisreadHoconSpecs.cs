@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Configuration;
 
 /// <summary>What HOCON would read in another way than its author means either works or gets an error.</summary>
 public sealed class MisreadHoconSpecs : IDisposable

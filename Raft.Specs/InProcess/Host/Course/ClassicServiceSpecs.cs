@@ -4,9 +4,9 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Host.Course;
 using Raft.Host.Course.Classic;
-using Raft.Specs.Host.Service;
+using Raft.Specs.InProcess.Host.Store;
 
-namespace Raft.Specs.Host.Course;
+namespace Raft.Specs.InProcess.Host.Course;
 
 /// <summary>The exact bytes of the course's text protocol, with a key-value store.</summary>
 public sealed class ClassicServiceSpecs : ServiceFixture

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Course.Controller;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Course;
+namespace Raft.Specs.InProcess.Host.Course;
 
 /// <summary>The exact bytes of the course's protocol between a node and a controller.</summary>
 public sealed class ControllerServiceSpecs

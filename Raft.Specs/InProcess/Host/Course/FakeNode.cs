@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Raft.Host.Course.Controller;
 
-namespace Raft.Specs.Host.Course;
+namespace Raft.Specs.InProcess.Host.Course;
 
 /// <summary>A node with a given leader. It records the requests of the controller.</summary>
 internal sealed class FakeNode(string name) : IControlledNode

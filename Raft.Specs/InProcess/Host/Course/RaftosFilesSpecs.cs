@@ -3,7 +3,7 @@ using Raft.Host.Configuration;
 using Raft.Host.Course.Controller;
 using Raft.Host.Course.Lab;
 
-namespace Raft.Specs.Host.Course;
+namespace Raft.Specs.InProcess.Host.Course;
 
 /// <summary>The exact bytes of the files of a raftos node.</summary>
 public sealed class RaftosFilesSpecs

@@ -1,10 +1,10 @@
 using System.Net.Http.Headers;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Kind = Raft.Host.Etcd.Protocol.Permission.Types.Type;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>Users with passwords and roles, as <c>etcdctl</c> manages them.</summary>
 public sealed class AuthSpecs : IAsyncLifetime

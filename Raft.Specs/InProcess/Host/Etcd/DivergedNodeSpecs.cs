@@ -2,9 +2,9 @@ using Grpc.Core;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>What clients of both APIs see of nodes whose states differ.</summary>
 public sealed class DivergedNodeSpecs

@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Wanted = Etcdserverpb.Compare.Types;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The usual client of etcd in .NET, unchanged.</summary>
 public sealed class DotnetEtcdSpecs : IAsyncLifetime, IDisposable

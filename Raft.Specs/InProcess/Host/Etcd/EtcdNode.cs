@@ -4,9 +4,9 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>A node on a real socket, and clients of etcd's API. The store is the real one, without a cluster.</summary>
 internal sealed class EtcdNode : IAsyncDisposable

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The same API as JSON, as scripts and Patroni use it.</summary>
 public class JsonGatewaySpecs

@@ -1,10 +1,10 @@
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Order = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortOrder;
 using Target = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The rules for reads, writes and transactions on which clients of etcd rely.</summary>
 public class KeySpecs

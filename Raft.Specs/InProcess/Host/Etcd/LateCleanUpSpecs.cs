@@ -1,7 +1,7 @@
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>All attempts of a lease share one key, so the delete of one attempt must not hit the next.</summary>
 public sealed class LateCleanUpSpecs

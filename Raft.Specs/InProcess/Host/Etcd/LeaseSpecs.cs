@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The rules for leases and locks on which clients of etcd rely.</summary>
 public class LeaseSpecs

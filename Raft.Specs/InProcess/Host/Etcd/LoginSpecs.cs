@@ -3,9 +3,11 @@ using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Users;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Store;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>Many clients log in at the same time, as after the restart of a node.</summary>
 public sealed class LoginSpecs
@@ -61,7 +63,7 @@ public sealed class LoginSpecs
     public async Task Before_a_login_the_list_of_members_has_only_what_clients_need_and_only_where_it_is_public(
         bool hasTokens, bool setting, bool isPublic)
     {
-        await using var node = await Host.FakeNode.Start(
+        await using var node = await FakeNode.Start(
             tokens: hasTokens ? AccessTokens.None.With(Right.Admin, "admin-0123456789") : null,
             change: settings => settings with { HasPublicMembers = setting });
         node.Users.Do(new UserCommand.NeedTokens(true));
@@ -70,7 +72,7 @@ public sealed class LoginSpecs
             Configuration = Actors.Protocol.ClusterConfiguration.Of(
                 [new Actors.Protocol.Member(node.Status!.Node, "10.0.0.1:9001")]),
         };
-        using var client = new Host.Service.ThreeProtocols(node.Address);
+        using var client = new ThreeProtocols(node.Address);
 
         var (_, members) = await client.Json("MemberList", "{}");
 

@@ -2,12 +2,13 @@ using Grpc.Core;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Users;
-using Raft.Specs.Host;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Security;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Kind = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
 using Member = Raft.Actors.Protocol.Member;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The members of a cluster, as <c>etcdctl member</c> and <c>etcdctl move-leader</c> change them.</summary>
 public sealed class MemberSpecs
@@ -74,7 +75,7 @@ public sealed class MemberSpecs
     [Fact]
     public async Task A_member_publishes_its_address_once_and_never_raises_the_feature_level_for_it()
     {
-        var users = new Host.Security.LocalUsers();
+        var users = new LocalUsers();
         var all = Three.ToDictionary(member => member.Node.Value, _ => "http://configured");
         var urls = new ClientUrls(users.Administration, "http://own", () => all);
         var now = FakeStatus.Of("node-1") with { Configuration = ClusterConfiguration.Of(Three).At(new(4, 0)) };

@@ -9,12 +9,14 @@ using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;
-using Raft.Specs.Host;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Store;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Kind = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;
 using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>What the probes, monitors and alerts that were written for etcd see of a node.</summary>
 public sealed class ProbeSpecs
@@ -214,7 +216,7 @@ public sealed class ProbeSpecs
     public async Task The_earlier_paths_of_the_gateway_have_the_same_calls_and_the_same_checks()
     {
         await using var node = await Start(AccessTokens.None.With(Right.Admin, Admin));
-        using var client = new Host.Service.ThreeProtocols(node.Node.Address);
+        using var client = new ThreeProtocols(node.Node.Address);
 
         Assert.Equal(400, (await client.Http("POST", "/v3beta/kv/put", """{"key":"YQ=="}""")).Status);
         Assert.Equal(200, (await client.Http("POST", "/v3beta/kv/put", """{"key":"YQ=="}""", Admin)).Status);

@@ -7,7 +7,7 @@ using Google.Protobuf.Reflection;
 using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 public sealed class RequestJsonSpecs
 {

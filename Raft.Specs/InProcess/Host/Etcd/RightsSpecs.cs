@@ -3,9 +3,9 @@ using Grpc.Core;
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>Clients of etcd have the rights of their token, as those of the HTTP API.</summary>
 public sealed class RightsSpecs

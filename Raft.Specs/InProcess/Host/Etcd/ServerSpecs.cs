@@ -6,10 +6,10 @@ using Grpc.Net.Client;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Serving = Raft.Host.Etcd.Protocol.HealthCheckResponse.Types.ServingStatus;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>What is true for all calls: headers, health and limits.</summary>
 public sealed class ServerSpecs

@@ -1,9 +1,9 @@
 using System.Net;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>What clients get from a node that has just started, has no leader, or was removed.</summary>
 public sealed class ServingSpecs

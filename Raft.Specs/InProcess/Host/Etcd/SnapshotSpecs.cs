@@ -3,10 +3,10 @@ using Grpc.Core;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
-using Raft.Specs.Pure.Consensus;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.Pure.Core.Consensus;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The file that <c>etcdctl snapshot save</c> writes: all blocks of the answer.</summary>
 public sealed class SnapshotSpecs

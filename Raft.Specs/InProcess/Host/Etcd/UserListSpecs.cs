@@ -2,9 +2,9 @@ using Raft.Actors.Machines;
 using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>Passwords, roles and the need for tokens in the replicated state.</summary>
 public sealed class UserListSpecs : IDisposable

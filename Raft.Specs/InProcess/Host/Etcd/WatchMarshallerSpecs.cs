@@ -6,7 +6,7 @@ using Raft.Actors.Store;
 using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 public sealed class WatchMarshallerSpecs
 {

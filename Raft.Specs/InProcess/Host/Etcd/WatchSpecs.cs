@@ -1,8 +1,9 @@
 using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
-using static Raft.Specs.Etcd.EtcdNode;
+using Raft.Specs.InProcess.Host.Fixtures;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Etcd;
+namespace Raft.Specs.InProcess.Host.Etcd;
 
 /// <summary>The rules for watches on which clients of etcd rely.</summary>
 public class WatchSpecs
@@ -137,7 +138,7 @@ public class WatchSpecs
     {
         await using var node = await Start();
         var empty = await node.Leases.LeaseLeasesAsync(new LeaseLeasesRequest());
-        node.Node.Store.Always = Host.LocalStore.Committed(50, new Actors.Machines.KeyValueAnswer.Done(42, 7));
+        node.Node.Store.Always = LocalStore.Committed(50, new Actors.Machines.KeyValueAnswer.Done(42, 7));
 
         var granted = await node.Leases.LeaseGrantAsync(new LeaseGrantRequest { TTL = 60 });
         var later = await node.Leases.LeaseLeasesAsync(new LeaseLeasesRequest());
@@ -191,7 +192,7 @@ public class WatchSpecs
         await using var node = await Start();
         await node.Put("ana", "1");
         // The leader has the third change, and this node does not have it yet.
-        node.Node.Store.Always = Host.LocalStore.Committed(
+        node.Node.Store.Always = LocalStore.Committed(
             3, new Actors.Machines.KeyValueAnswer.Executed(new(true, [new OperationResult.Put(null)], 3)));
         await node.Put("ana", "2");
         node.Node.Store.Always = null;

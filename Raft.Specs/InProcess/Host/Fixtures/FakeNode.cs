@@ -7,9 +7,9 @@ using Raft.Host.Live;
 using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Store.Watches;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>A server with all parts: the dashboard, watches, users and etcd's API.</summary>
 internal sealed class FakeNode : LocalServer

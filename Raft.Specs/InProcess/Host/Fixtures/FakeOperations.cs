@@ -2,7 +2,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>A node that accepts every command, or gives a fixed answer.</summary>
 internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations

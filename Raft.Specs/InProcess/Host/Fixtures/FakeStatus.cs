@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>The status of a node, for specs of the HTTP API.</summary>
 internal static class FakeStatus

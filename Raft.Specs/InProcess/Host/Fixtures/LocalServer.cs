@@ -7,7 +7,7 @@ using Raft.Host.Live;
 using Raft.Host.Store;
 using Raft.Host.Users;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>
 /// The API of a node on a real socket, over a <see cref="LocalStore"/>. All specs of the APIs get their server here.

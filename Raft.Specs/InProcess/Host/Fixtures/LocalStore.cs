@@ -5,7 +5,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Store.Watches;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>
 /// The real store client and the real state machine, without a cluster between them: each command is committed at once.

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Fixtures;
 
 /// <summary>While it exists, each new <see cref="LocalStore"/> of the running spec has its items on the disk.</summary>
 internal sealed class StoreOnDisk : IDisposable

@@ -4,8 +4,9 @@ using System.Text.Json;
 using Raft.Actors.Consensus;
 using Raft.Host.Api;
 using Raft.Host.Live;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>How a node serves its page, and which requests it accepts.</summary>
 public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable

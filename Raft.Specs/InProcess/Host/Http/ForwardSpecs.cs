@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary><c>forward=false</c>: only this node answers.</summary>
 public sealed class ForwardSpecs : HttpFixture

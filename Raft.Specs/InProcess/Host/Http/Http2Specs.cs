@@ -1,8 +1,8 @@
 using System.Net;
 using Raft.Host.Security;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>
 /// HTTP/2 without TLS, on the port of HTTP/1.1. The specs need sockets and the clock of the server, so a little real

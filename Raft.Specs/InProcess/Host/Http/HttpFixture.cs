@@ -5,8 +5,9 @@ using System.Text;
 using System.Text.Json;
 using Raft.Actors.Protocol;
 using Raft.Host.Http;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>A <see cref="LocalServer"/> for each spec, and an HTTP client.</summary>
 public abstract class HttpFixture : IAsyncLifetime

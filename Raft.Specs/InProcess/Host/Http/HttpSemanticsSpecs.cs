@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>The API as caches, browsers and HTTP libraries expect it: RFC 9110, 9111 and 9457.</summary>
 public sealed class HttpSemanticsSpecs : HttpFixture

@@ -2,7 +2,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 public sealed class InspectionApiSpecs : HttpFixture
 {

@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 public class KeyValueApiSpecs : HttpFixture
 {

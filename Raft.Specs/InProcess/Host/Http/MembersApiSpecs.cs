@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>
 /// Commands of an operator to the API. The API sends one command to the node, computed from its current members.

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Raft.Host.Http;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 public sealed class MetricsTextSpecs : IDisposable
 {

@@ -1,6 +1,7 @@
-using Raft.Specs.Etcd;
+using Raft.Specs.InProcess.Host.Etcd;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>The specs of both APIs once more, with a store that has all its items on the disk.</summary>
 public sealed class OnDiskSpecs : IDisposable

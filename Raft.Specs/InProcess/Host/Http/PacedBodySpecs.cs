@@ -2,7 +2,7 @@ using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using Raft.Host.Server;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>The web server gets a response in small writes, whatever its handler does.</summary>
 public sealed class PacedBodySpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 public sealed class SessionApiSpecs : HttpFixture
 {

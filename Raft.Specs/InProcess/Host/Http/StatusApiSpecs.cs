@@ -1,6 +1,7 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 public sealed class StatusApiSpecs : HttpFixture
 {

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>Transactions, conditional deletes, keys that end, and reads of the past, over HTTP and as verbs.</summary>
 public class TransactionApiSpecs
@@ -114,16 +116,21 @@ public class TransactionApiSpecs
         var nodes = node.Address.ToString();
 
         Assert.Equal(
-            new Cli(0, "done at 1\n", ""), await Cli.Run("txn", "put a/1 x", "put a/2 'two words'", "--nodes", nodes));
+            new CliRun(
+                0, "done at 1\n", ""), await CliRun.Run("txn", "put a/1 x", "put a/2 'two words'", "--nodes", nodes));
         Assert.Equal(
-            new Cli(1, "a/2\ttwo words\n", "raft: A condition does not hold.\n"),
-            await Cli.Run("txn", "if a/1 missing", "delete a/1", "else", "get a/2", "--nodes", nodes));
-        Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "99h", "--nodes", nodes));
-        Assert.Equal(new Cli(0, "b set to 1\n", ""), await Cli.Run("set", "b", "1", "--ttl", "30d", "--nodes", nodes));
-        Assert.Equal(new Cli(0, "2 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
-        Assert.Equal(new Cli(1, "0 keys deleted\n", ""), await Cli.Run("delete", "a/", "--prefix", "--nodes", nodes));
-        Assert.Equal(2, (await Cli.Run("txn", "put a", "--nodes", nodes)).Code);
-        Assert.Equal(2, (await Cli.Run("txn", "if a exists", "--nodes", nodes)).Code);
+            new CliRun(1, "a/2\ttwo words\n", "raft: A condition does not hold.\n"),
+            await CliRun.Run("txn", "if a/1 missing", "delete a/1", "else", "get a/2", "--nodes", nodes));
+        Assert.Equal(
+            new CliRun(0, "b set to 1\n", ""), await CliRun.Run("set", "b", "1", "--ttl", "99h", "--nodes", nodes));
+        Assert.Equal(
+            new CliRun(0, "b set to 1\n", ""), await CliRun.Run("set", "b", "1", "--ttl", "30d", "--nodes", nodes));
+        Assert.Equal(
+            new CliRun(0, "2 keys deleted\n", ""), await CliRun.Run("delete", "a/", "--prefix", "--nodes", nodes));
+        Assert.Equal(
+            new CliRun(1, "0 keys deleted\n", ""), await CliRun.Run("delete", "a/", "--prefix", "--nodes", nodes));
+        Assert.Equal(2, (await CliRun.Run("txn", "put a", "--nodes", nodes)).Code);
+        Assert.Equal(2, (await CliRun.Run("txn", "if a exists", "--nodes", nodes)).Code);
     }
 
     [Fact]
@@ -134,7 +141,7 @@ public class TransactionApiSpecs
         foreach (var key in Enumerable.Range(0, 140).Select(number => $"old/{number}").Append("old0"))
             await node.Store.Client.Put(key, value, null, null, TimeSpan.FromMinutes(1));
 
-        var run = await Cli.Run("delete", "old/", "--prefix", "--timeout", "60s", "--nodes", $"{node.Address}");
+        var run = await CliRun.Run("delete", "old/", "--prefix", "--timeout", "60s", "--nodes", $"{node.Address}");
 
         Assert.Equal((0, "140 keys deleted\n"), (run.Code, run.Output));
         Assert.Contains("This is not atomic", run.Error);

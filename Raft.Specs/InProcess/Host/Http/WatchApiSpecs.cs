@@ -3,8 +3,9 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Host.Live;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Http;
 
 /// <summary>The stream of changes: nothing twice, nothing silently left out.</summary>
 public class WatchApiSpecs

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using static System.Buffers.Binary.BinaryPrimitives;
 
-namespace Raft.Specs.Host.Migration;
+namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary>Writes databases of bbolt, with trees of random shapes. <c>EtcdMoveSpecs</c> has files of etcd.</summary>
 /// <param name="random">Decides the shapes.</param>

@@ -3,7 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Migration;
+namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary>A store of etcd: the records that it would have on disk, and the keys that it would return.</summary>
 internal sealed class EtcdModel

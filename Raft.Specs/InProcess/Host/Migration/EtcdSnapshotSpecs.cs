@@ -3,7 +3,7 @@ using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Migration;
 
-namespace Raft.Specs.Host.Migration;
+namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary>The reader of etcd's snapshots, with generated files. A failure names its seed.</summary>
 public sealed class EtcdSnapshotSpecs

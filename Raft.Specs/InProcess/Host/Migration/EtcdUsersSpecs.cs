@@ -2,10 +2,10 @@ using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Users;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 using Kind = Raft.Host.Etcd.Protocol.Permission.Types.Type;
 
-namespace Raft.Specs.Host.Migration;
+namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary>The users and roles of a snapshot of etcd.</summary>
 public sealed class EtcdUsersSpecs

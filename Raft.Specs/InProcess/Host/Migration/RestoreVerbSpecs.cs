@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Migration;
+namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary><c>raft verify</c> and <c>raft restore</c>, with both kinds of files.</summary>
 public sealed class RestoreVerbSpecs : IDisposable
@@ -21,15 +21,15 @@ public sealed class RestoreVerbSpecs : IDisposable
         var file = Save(new EtcdModel { Leases = { [7] = 60 } }.Put("a", "1").Put("bb", "22", 7).Snapshot());
 
         Assert.Equal(
-            new Cli(0, $"{file} is a valid snapshot of etcd: 2 keys of 6 bytes at revision 3, 1 lease, 0 users and "
+            new CliRun(0, $"{file} is a valid snapshot of etcd: 2 keys of 6 bytes at revision 3, 1 lease, 0 users and "
                 + "0 roles\n", ""),
-            await Cli.Run("verify", file));
+            await CliRun.Run("verify", file));
     }
 
     [Fact]
     public async Task Verify_counts_a_released_backup()
     {
-        var done = await Cli.Run("verify", Path.Combine(Released, "backup.raft"), "--json");
+        var done = await CliRun.Run("verify", Path.Combine(Released, "backup.raft"), "--json");
 
         var found = JsonNode.Parse(done.Output)!;
         Assert.Equal((0, "raft"), (done.Code, (string?)found["format"]));
@@ -47,7 +47,7 @@ public sealed class RestoreVerbSpecs : IDisposable
         bytes[bytes.Length / 2] ^= 1;
         var file = Save(bytes);
 
-        Assert.All([await Cli.Run("verify", file), await Restore(file)], done =>
+        Assert.All([await CliRun.Run("verify", file), await Restore(file)], done =>
         {
             Assert.Equal((2, ""), (done.Code, done.Output));
             Assert.Contains("is damaged", done.Error, StringComparison.Ordinal);
@@ -62,10 +62,10 @@ public sealed class RestoreVerbSpecs : IDisposable
         byte[] padded = [.. data, .. new byte[(512 - (data.Length % 512)) % 512]];
         byte[] whole = [.. padded, .. System.Security.Cryptography.SHA256.HashData(padded)];
 
-        Assert.Equal(0, (await Cli.Run("verify", Save(whole))).Code);
+        Assert.Equal(0, (await CliRun.Run("verify", Save(whole))).Code);
         foreach (var damaged in (byte[][])[whole[..^1], [.. whole, 0], [.. whole[..^1], (byte)~whole[^1]]])
         {
-            var done = await Cli.Run("verify", Save(damaged));
+            var done = await CliRun.Run("verify", Save(damaged));
             Assert.Equal(2, done.Code);
             Assert.Contains("the end of the file is damaged", done.Error, StringComparison.Ordinal);
         }
@@ -118,7 +118,7 @@ public sealed class RestoreVerbSpecs : IDisposable
         string[] files = [Path.Combine(Released, "backup.raft"), Save(new EtcdModel().Put("a", "1").Snapshot())];
         foreach (var file in files)
         {
-            var done = await Cli.Run(
+            var done = await CliRun.Run(
             [
                 "restore", file, "--config", Path.Combine(Repository.Root, "hocon", config),
                 "--data", Path.Combine(Data, Path.GetFileName(file)),
@@ -133,7 +133,7 @@ public sealed class RestoreVerbSpecs : IDisposable
     [Fact]
     public async Task With_autopilot_a_restored_node_awaits_the_expected_voters()
     {
-        var done = await Cli.Run(
+        var done = await CliRun.Run(
             "restore", Path.Combine(Released, "backup.raft"), "--data", Data,
             "--config", Path.Combine(Repository.Root, "hocon", "cluster-2.conf"));
 
@@ -146,7 +146,7 @@ public sealed class RestoreVerbSpecs : IDisposable
     {
         await Restore(Path.Combine(Released, "backup.raft"));
 
-        var moved = await Cli.Run(
+        var moved = await CliRun.Run(
             "move", "--config", Config, "--data", Data, "--set", "raft.join=on",
             "--set", "raft.members.node-2=127.0.0.1:9012");
 
@@ -158,13 +158,13 @@ public sealed class RestoreVerbSpecs : IDisposable
     {
         await Restore(Path.Combine(Released, "backup.raft"), "--members", "node-1=127.0.0.1:9001,far=127.0.0.1:9009");
 
-        var moved = await Cli.Run("move", "--config", Config, "--data", Data);
+        var moved = await CliRun.Run("move", "--config", Config, "--data", Data);
 
         Assert.Contains("the addresses of far have not changed", moved.Error, StringComparison.Ordinal);
     }
 
-    private Task<Cli> Restore(string file, params string[] more) =>
-        Cli.Run(["restore", file, "--config", Config, "--data", Data, .. more]);
+    private Task<CliRun> Restore(string file, params string[] more) =>
+        CliRun.Run(["restore", file, "--config", Config, "--data", Data, .. more]);
 
     private string Save(byte[] bytes)
     {

@@ -2,7 +2,7 @@ using Akka.Event;
 using Akka.Remote;
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>Akka's log lines on the console of a node.</summary>
 public sealed class ConsoleLoggerSpecs

@@ -1,6 +1,6 @@
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>When a node starts a garbage collection.</summary>
 public sealed class GarbageCollectionTimerSpecs

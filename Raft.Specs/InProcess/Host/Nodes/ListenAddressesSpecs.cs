@@ -2,8 +2,9 @@ using System.Net.Sockets;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Host.Nodes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>Where a node listens, beside the address that it advertises.</summary>
 public sealed class ListenAddressesSpecs

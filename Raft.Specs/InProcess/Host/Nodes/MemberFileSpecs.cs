@@ -3,8 +3,9 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Host.Live;
 using Raft.Host.Nodes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>The addresses that a node with one seed address stores and sends to the others.</summary>
 public sealed class MemberFileSpecs : IDisposable
@@ -66,7 +67,7 @@ public sealed class MemberFileSpecs : IDisposable
     [Fact]
     public void A_node_asks_its_seed_node_and_its_known_members_for_the_cluster_and_sends_its_HTTP_address()
     {
-        var config = Path.Combine(Tidy.Repository.Root, "hocon", "cluster-2.conf");
+        var config = Path.Combine(Repository.Root, "hocon", "cluster-2.conf");
         var plan = NodePlan.MakeOffline([config], [], _folder);
         using var data = DataFolder.Open(Path.Combine(_folder, "node-2"));
         System.IO.File.WriteAllText(data.Members, "127.0.0.1:9001\n10.0.0.3:9003\n");

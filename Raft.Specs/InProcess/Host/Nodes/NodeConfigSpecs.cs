@@ -2,8 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Data.Sqlite;
 using Raft.Host.Nodes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>
 /// The messages of <c>raft node --check</c> about a configuration. The node prints the same ones before it starts.
@@ -103,7 +104,7 @@ public sealed class NodeConfigSpecs : IDisposable
 
         var check = await Check();
 
-        Assert.Equal(new Cli(2, "", $"raft: {FileAt("node.conf")}{message}\n"), check);
+        Assert.Equal(new CliRun(2, "", $"raft: {FileAt("node.conf")}{message}\n"), check);
     }
 
     [Fact]
@@ -137,7 +138,7 @@ public sealed class NodeConfigSpecs : IDisposable
     {
         Write("node.conf", Node() + lines + "\n");
 
-        Assert.Equal(new Cli(2, "", $"raft: {FileAt("node.conf")}{message}\n"), await Check());
+        Assert.Equal(new CliRun(2, "", $"raft: {FileAt("node.conf")}{message}\n"), await Check());
     }
 
     [Fact]
@@ -165,7 +166,7 @@ public sealed class NodeConfigSpecs : IDisposable
         var port = FreePort.Next();
         Write("more.conf", $"raft.host.http.port = {port}\n");
 
-        var check = await Cli.Run(
+        var check = await CliRun.Run(
             "node", "--check", "--config", FileAt("node.conf"), "--config", FileAt("more.conf"),
             "--set", "raft.node=node-2", "--data", Path.Combine(_folder, "elsewhere"));
 
@@ -176,7 +177,7 @@ public sealed class NodeConfigSpecs : IDisposable
     [Fact]
     public async Task An_option_makes_a_node_log_in_JSON()
     {
-        var check = await Cli.Run(
+        var check = await CliRun.Run(
             "node", "--check", "--json", "--config", FileAt("node.conf"), "--data", Path.Combine(_folder, "data"));
 
         Assert.Equal("R003", (string?)System.Text.Json.Nodes.JsonNode.Parse(check.Output)!["id"]);
@@ -189,7 +190,8 @@ public sealed class NodeConfigSpecs : IDisposable
     [InlineData("raft.host.http.names=[ a", "raft: --set: this [ is not closed: add the missing ]\n")]
     public async Task An_invalid_option_is_reported_as_an_option(string set, string message)
     {
-        Assert.Equal(message, (await Cli.Run("node", "--check", "--config", FileAt("node.conf"), "--set", set)).Error);
+        Assert.Equal(
+            message, (await CliRun.Run("node", "--check", "--config", FileAt("node.conf"), "--set", set)).Error);
     }
 
     [Theory]
@@ -285,8 +287,8 @@ public sealed class NodeConfigSpecs : IDisposable
             Assert.True((File.GetUnixFileMode(path) & others) == 0, $"{path}: {File.GetUnixFileMode(path)}");
     }
 
-    private Task<Cli> Check() =>
-        Cli.Run("node", "--check", "--config", FileAt("node.conf"), "--data", Path.Combine(_folder, "data"));
+    private Task<CliRun> Check() =>
+        CliRun.Run("node", "--check", "--config", FileAt("node.conf"), "--data", Path.Combine(_folder, "data"));
 
     private static string Node() => $"""
         include "common.conf"

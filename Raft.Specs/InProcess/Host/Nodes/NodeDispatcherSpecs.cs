@@ -4,7 +4,7 @@ using Raft.Actors.Node;
 using Raft.Actors.Threads;
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>The threads of a node and its journal, with the program's settings.</summary>
 public sealed class NodeDispatcherSpecs : IDisposable

@@ -6,7 +6,7 @@ using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Live;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>The events that the listeners of a node get.</summary>
 public sealed class NodeFeedSpecs : IDisposable

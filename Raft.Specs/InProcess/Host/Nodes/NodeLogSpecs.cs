@@ -7,9 +7,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 using Raft.Host.Nodes;
 using Raft.Host.Output;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>The console output of a node.</summary>
 public sealed partial class NodeLogSpecs : IDisposable

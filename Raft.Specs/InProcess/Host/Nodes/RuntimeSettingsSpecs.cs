@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>The settings of .NET in <c>Raft.Host.csproj</c>. A wrong name is silently ignored.</summary>
 public sealed class RuntimeSettingsSpecs

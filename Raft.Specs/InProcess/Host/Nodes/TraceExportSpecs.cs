@@ -1,6 +1,6 @@
 using Raft.Host.Nodes;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 public sealed class TraceExportSpecs
 {

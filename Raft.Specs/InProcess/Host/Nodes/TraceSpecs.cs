@@ -3,10 +3,11 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Tracing;
 using Raft.Host.Http;
-using Raft.Specs.Library.Groups;
-using Raft.Specs.Library.Node;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Nodes;
 
 /// <summary>A whole node in this process, its API on a real socket.</summary>
 public sealed class TraceSpecs

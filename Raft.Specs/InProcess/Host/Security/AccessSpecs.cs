@@ -1,6 +1,6 @@
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Whether a client may do an operation on a key. These specs need no server.</summary>
 public class AccessSpecs

@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Raft.Host.Nodes;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>How a node handles the bytes from another Akka system before an actor gets a message.</summary>
 public sealed class AkkaMessageSpecs : IAsyncLifetime

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Raft.Host.Audit;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The audit log.</summary>
 public sealed class AuditSpecs : IDisposable

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Host.Init;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>A certificate authority for one spec. It writes PEM files into a folder.</summary>
 internal sealed class Authority : IDisposable

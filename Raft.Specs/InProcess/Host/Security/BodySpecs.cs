@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Raft.Host.Http;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The shared memory for the bodies of requests.</summary>
 public sealed class BodySpecs

@@ -6,7 +6,7 @@ using Raft.Host.Client;
 using Raft.Host.Http;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Which certificates are accepted, and how their end is announced.</summary>
 public sealed class CertificateCheckSpecs : IDisposable

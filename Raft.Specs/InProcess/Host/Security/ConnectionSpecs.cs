@@ -7,7 +7,7 @@ using Raft.AspNetCore;
 using Raft.Host.Http;
 using Raft.Host.Server;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Clients that open connections and keep them, to leave none for others.</summary>
 public sealed class ConnectionSpecs

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Raft.Actors.Remoting;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The certificates whose expiry an embedded node reports.</summary>
 public sealed class EmbeddedChainSpecs

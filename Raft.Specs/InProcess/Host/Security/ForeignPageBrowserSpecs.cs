@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Playwright;
 using Raft.Specs.Processes.Browser;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The same in a real browser with a foreign web page. Its user can reach a node.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

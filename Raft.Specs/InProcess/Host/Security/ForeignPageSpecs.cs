@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>
 /// The requests that a foreign web page can send to a node without tokens, through the browser of a person who can

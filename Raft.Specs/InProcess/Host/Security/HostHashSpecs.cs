@@ -5,9 +5,9 @@ using Raft.Actors.Store;
 using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The hash of the program's state: keys, leases, users, roles, quotas and locks.</summary>
 public sealed class HostHashSpecs : IDisposable

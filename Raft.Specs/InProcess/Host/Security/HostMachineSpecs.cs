@@ -5,7 +5,7 @@ using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Users;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The users as a replicated state machine beside the keys.</summary>
 public class HostMachineSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>
 /// Clients that send too much, too fast or too slowly. They need sockets and the clock of the server, so a little

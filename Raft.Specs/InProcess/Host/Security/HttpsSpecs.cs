@@ -1,8 +1,9 @@
 using System.Net.Security;
 using Raft.Actors.Tls;
 using Raft.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>HTTPS between the verbs and the API of a node.</summary>
 public sealed class HttpsSpecs : IDisposable
@@ -24,8 +25,9 @@ public sealed class HttpsSpecs : IDisposable
         await using var server = await Serve("127.0.0.1");
 
         Assert.Equal("https", server.Address.Scheme);
-        Assert.Equal(new Cli(0, "ana set to 4\n", ""), await Run(server, "set", "ana", "4", "--ca", _authority.File));
-        Assert.Equal(new Cli(0, "4\n", ""), await Run(server, "get", "ana", "--ca", _authority.File));
+        Assert.Equal(
+            new CliRun(0, "ana set to 4\n", ""), await Run(server, "set", "ana", "4", "--ca", _authority.File));
+        Assert.Equal(new CliRun(0, "4\n", ""), await Run(server, "get", "ana", "--ca", _authority.File));
     }
 
     [CertificateFact]
@@ -49,8 +51,8 @@ public sealed class HttpsSpecs : IDisposable
 
         foreach (var verb in new[] { "status", "show" })
             Assert.Equal(
-                new Cli(3, "", $"raft: {at} uses HTTPS: use https://{at}\n"),
-                await Cli.Run(verb, "--nodes", $"http://{at}", "--timeout", "60s") with { Output = "" });
+                new CliRun(3, "", $"raft: {at} uses HTTPS: use https://{at}\n"),
+                await CliRun.Run(verb, "--nodes", $"http://{at}", "--timeout", "60s") with { Output = "" });
         Assert.True(clock.Elapsed < TimeSpan.FromSeconds(50));
     }
 
@@ -86,7 +88,7 @@ public sealed class HttpsSpecs : IDisposable
         await connection.Say("GET /v1/kv HTTP/1.1\r\nHost: a\r\n\r\n");
 
         Assert.DoesNotContain("HTTP/1.1 2", await connection.Rest(), StringComparison.Ordinal);
-        var verb = await Cli.Run("get", "ana", "--nodes", $"http://{server.Address.Authority}", "--timeout", "1s");
+        var verb = await CliRun.Run("get", "ana", "--nodes", $"http://{server.Address.Authority}", "--timeout", "1s");
         Assert.Equal(3, verb.Code);
     }
 
@@ -103,7 +105,7 @@ public sealed class HttpsSpecs : IDisposable
             "--key", badKey)).Code);
         Assert.Empty(server.Store.Timeouts);
         Assert.Equal(
-            new Cli(0, "ana set to 4\n", ""),
+            new CliRun(0, "ana set to 4\n", ""),
             await Run(server, "set", "ana", "4", "--ca", _authority.File, "--cert", good, "--key", goodKey));
     }
 
@@ -141,12 +143,12 @@ public sealed class HttpsSpecs : IDisposable
     [InlineData("--token-file", "nowhere", "raft: --token-file nowhere: there is no such file\n")]
     [InlineData("--cert", "a.pem", "raft: --cert and --key: use both or none\n")]
     public async Task An_invalid_file_is_reported_by_name(string option, string file, string message) => Assert.Equal(
-        new Cli(2, "", message), await Cli.Run("get", "ana", "--nodes", "https://127.0.0.1:1", option, file));
+        new CliRun(2, "", message), await CliRun.Run("get", "ana", "--nodes", "https://127.0.0.1:1", option, file));
 
     private static InvalidOperationException Wrong(string problem) => new(problem);
 
-    private static Task<Cli> Run(SecuredServer server, params string[] arguments) =>
-        Cli.Run([.. arguments, "--nodes", server.Address.ToString()]);
+    private static Task<CliRun> Run(SecuredServer server, params string[] arguments) =>
+        CliRun.Run([.. arguments, "--nodes", server.Address.ToString()]);
 
     private Task<SecuredServer> Serve(string host, Authority? clients = null)
     {

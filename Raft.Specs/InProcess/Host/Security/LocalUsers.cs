@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Store;
 using Raft.Host.Users;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The users of a cluster with one machine. The spec sets the clock.</summary>
 internal sealed class LocalUsers : TimeProvider

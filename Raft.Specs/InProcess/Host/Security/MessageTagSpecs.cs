@@ -6,9 +6,9 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
-using Raft.Specs.Pure.Protocol;
+using Raft.Specs.Pure.Core.Protocol;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The authentication tag after each message between nodes with a shared secret.</summary>
 public sealed class MessageTagSpecs : IDisposable
@@ -19,7 +19,7 @@ public sealed class MessageTagSpecs : IDisposable
     private readonly TempFolder _folder = TempFolder.Create("secret");
     private readonly List<ActorSystem> _systems = [];
 
-    public static TheoryData<string> Types => [.. Samples.Types.Select(t => t.FullName!)];
+    public static TheoryData<string> Types => [.. RandomValues.Types.Select(t => t.FullName!)];
 
     public void Dispose()
     {
@@ -31,7 +31,7 @@ public sealed class MessageTagSpecs : IDisposable
     [MemberData(nameof(Types))]
     public void With_the_same_secret_a_message_arrives_unchanged(string type)
     {
-        var message = new Samples(5).Draw(RoundTripSpecs.TypeOf(type));
+        var message = new RandomValues(5).Draw(RoundTripSpecs.TypeOf(type));
         var (from, to, without) = (Serializer(Ours), Serializer(Ours), Serializer(""));
         var (bytes, manifest) = (from.ToBinary(message), from.Manifest(message));
 

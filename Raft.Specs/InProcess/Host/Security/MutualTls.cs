@@ -2,9 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Tls;
 using Raft.Host.Http;
 using Raft.Host.Security;
-using Raft.Specs.Host.Service;
+using Raft.Specs.InProcess.Host.Store;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>A CA with the certificate of a node, and clients with certificates of their own.</summary>
 internal sealed class MutualTls : IDisposable

@@ -1,4 +1,6 @@
-namespace Raft.Specs.Host.Security;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The configurations that a node refuses, and the secrets that it never prints.</summary>
 public sealed class NodeSecuritySpecs : IDisposable
@@ -236,7 +238,7 @@ public sealed class NodeSecuritySpecs : IDisposable
         Assert.DoesNotContain("0123456789", check.Error, StringComparison.Ordinal);
     }
 
-    private Task<Cli> Check(string more)
+    private Task<CliRun> Check(string more)
     {
         var file = Path.Combine(_folder, "node.conf");
         File.WriteAllText(file, $"""
@@ -245,6 +247,6 @@ public sealed class NodeSecuritySpecs : IDisposable
             raft.host.http.port = {_clients}
             {more}
             """);
-        return Cli.Run("node", "--config", file, "--data", Path.Combine(_folder, "data"), "--check");
+        return CliRun.Run("node", "--config", file, "--data", Path.Combine(_folder, "data"), "--check");
     }
 }

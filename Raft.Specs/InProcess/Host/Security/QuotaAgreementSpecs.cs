@@ -2,9 +2,9 @@ using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Two nodes without a replicated history: one has applied the log, and one has restored a snapshot.</summary>
 public sealed class QuotaAgreementSpecs : IDisposable

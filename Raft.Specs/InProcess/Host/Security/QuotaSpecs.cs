@@ -2,8 +2,10 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Host.Store;
 using Raft.Host.Users;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The limit of bytes for the keys with a prefix.</summary>
 public class QuotaSpecs
@@ -79,17 +81,17 @@ public class QuotaSpecs
         var nodes = server.Address.ToString();
 
         Assert.Equal(
-            new Cli(0, "a/\t0B of 10KiB\n", ""), await Cli.Run("quota", "set", "a/", "10KiB", "--nodes", nodes));
+            new CliRun(0, "a/\t0B of 10KiB\n", ""), await CliRun.Run("quota", "set", "a/", "10KiB", "--nodes", nodes));
         Assert.Equal(
-            new Cli(0, "a/\t0B of 3000000000B\n", ""),
-            await Cli.Run("quota", "set", "a/", "3000000000", "--nodes", nodes));
-        Assert.Equal(new Cli(0, "", ""), await Cli.Run("quota", "remove", "a/", "--nodes", nodes));
+            new CliRun(0, "a/\t0B of 3000000000B\n", ""),
+            await CliRun.Run("quota", "set", "a/", "3000000000", "--nodes", nodes));
+        Assert.Equal(new CliRun(0, "", ""), await CliRun.Run("quota", "remove", "a/", "--nodes", nodes));
         Assert.Equal(
-            new Cli(1, "", "raft: There is no quota for 'a/'.\n"),
-            await Cli.Run("quota", "remove", "a/", "--nodes", nodes));
+            new CliRun(1, "", "raft: There is no quota for 'a/'.\n"),
+            await CliRun.Run("quota", "remove", "a/", "--nodes", nodes));
         Assert.Equal(
-            new Cli(2, "", "raft: much: must be a size such as 500KiB, 10MiB or 2GiB\n"),
-            await Cli.Run("quota", "set", "a/", "much", "--nodes", nodes));
+            new CliRun(2, "", "raft: much: must be a size such as 500KiB, 10MiB or 2GiB\n"),
+            await CliRun.Run("quota", "set", "a/", "much", "--nodes", nodes));
 
         server.Store.Always = LocalStore.Committed(1, new KeyValueAnswer.OverQuota("a/", 10));
         var (status, body) = await server.Send("PUT", "/v1/kv/a/1");

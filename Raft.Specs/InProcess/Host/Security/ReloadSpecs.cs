@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
 using Raft.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Certificates and revocation lists that change while a node runs.</summary>
 public sealed class ReloadSpecs : IDisposable

@@ -5,8 +5,9 @@ using Raft.Actors.Tls;
 using Raft.Host.Api;
 using Raft.Host.Live;
 using Raft.Host.Security;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>
 /// Each route of the server, with each right and each transport. A new route fails here until this table has the

@@ -5,8 +5,9 @@ using Raft.Actors.Protocol;
 using Raft.Host.Audit;
 using Raft.Host.Http;
 using Raft.Host.Users;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The HTTP API on a real socket with special settings.</summary>
 internal sealed class SecuredServer : LocalServer

@@ -5,8 +5,9 @@ using Raft.Host.Http;
 using Raft.Host.Live;
 using Raft.Host.Security;
 using Raft.Host.Users;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>What one client of a node can do to the others.</summary>
 public sealed class SharedNodeSpecs

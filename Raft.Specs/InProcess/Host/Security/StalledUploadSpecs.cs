@@ -1,6 +1,6 @@
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>
 /// Clients that announce large bodies and send almost nothing. The node is a process with a small heap, as in a

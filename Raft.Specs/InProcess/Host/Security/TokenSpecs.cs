@@ -1,6 +1,7 @@
 using Raft.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>The right that each request needs.</summary>
 public sealed class TokenSpecs : IAsyncLifetime
@@ -104,19 +105,20 @@ public sealed class TokenSpecs : IAsyncLifetime
         await File.WriteAllTextAsync(file, $"# mine\nwrite {Writer}\n");
 
         Assert.Equal(
-            new Cli(0, "ana set to 4\n", ""), await Cli.Run("set", "ana", "4", "--nodes", nodes, "--token-file", file));
-        Assert.Equal(new Cli(0, "4\n", ""), await Cli.Run("get", "ana", "--nodes", nodes, "--token", Reader));
+            new CliRun(
+                0, "ana set to 4\n", ""), await CliRun.Run("set", "ana", "4", "--nodes", nodes, "--token-file", file));
+        Assert.Equal(new CliRun(0, "4\n", ""), await CliRun.Run("get", "ana", "--nodes", nodes, "--token", Reader));
         Assert.Equal(
-            new Cli(2, "", "raft: The token may read; this request needs a token that may write.\n"),
-            await Cli.Run("set", "ana", "5", "--nodes", nodes, "--token", Reader));
+            new CliRun(2, "", "raft: The token may read; this request needs a token that may write.\n"),
+            await CliRun.Run("set", "ana", "5", "--nodes", nodes, "--token", Reader));
         File.Delete(file);
     }
 
     [Fact]
     public async Task A_verb_without_a_token_reports_that_immediately() => Assert.Equal(
-        new Cli(2, "", "raft: A token is needed: Authorization: Bearer …\n"
+        new CliRun(2, "", "raft: A token is needed: Authorization: Bearer …\n"
             + "raft: use --token-file or $RAFT_TOKEN_FILE with a file that has a token\n"),
-        await Cli.Run("get", "ana", "--nodes", _server.Address.ToString(), "--timeout", "60s").WaitAsync(
+        await CliRun.Run("get", "ana", "--nodes", _server.Address.ToString(), "--timeout", "60s").WaitAsync(
             TimeSpan.FromSeconds(30)));
 
     [Fact]

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Raft.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Host.Security;
 
 /// <summary>Users over HTTP and in <c>raft user</c>: who may manage them, and what their rights allow.</summary>
 public sealed class UsersApiSpecs : IAsyncLifetime
@@ -96,22 +97,23 @@ public sealed class UsersApiSpecs : IAsyncLifetime
     {
         var token = (await User("add", "ana")).Output.Trim();
         Assert.Equal(64, token.Length);
-        Assert.Equal(new Cli(0, "ana may read /orders/\n", ""), await User("grant", "ana", "read", "/orders/"));
+        Assert.Equal(new CliRun(0, "ana may read /orders/\n", ""), await User("grant", "ana", "read", "/orders/"));
         Assert.Equal(
-            new Cli(0, "ana may read /orders/, write /orders/ana/\n", ""),
+            new CliRun(0, "ana may read /orders/, write /orders/ana/\n", ""),
             await User("grant", "ana", "write", "/orders/ana/"));
         Assert.Equal(200, (await _server.Send("PUT", "/v1/kv//orders/ana/1", token)).Status);
         Assert.Equal(
-            new Cli(0, "ana\ttoken\tread /orders/, write /orders/ana/\n", ""), await User("list"));
-        Assert.Equal(new Cli(0, "ana may write /orders/ana/\n", ""), await User("revoke", "ana", "read", "/orders/"));
-        Assert.Equal(new Cli(0, "ana may admin, write /orders/ana/\n", ""), await User("grant", "ana", "admin"));
+            new CliRun(0, "ana\ttoken\tread /orders/, write /orders/ana/\n", ""), await User("list"));
+        Assert.Equal(
+            new CliRun(0, "ana may write /orders/ana/\n", ""), await User("revoke", "ana", "read", "/orders/"));
+        Assert.Equal(new CliRun(0, "ana may admin, write /orders/ana/\n", ""), await User("grant", "ana", "admin"));
         Assert.Equal(200, (await _server.Send("GET", "/v1/users", token)).Status);
 
         var next = (await User("token", "ana", "--ttl", "30d")).Output.Trim();
         Assert.Equal(401, (await _server.Send("GET", "/v1/users", token)).Status);
         Assert.Equal(200, (await _server.Send("GET", "/v1/users", next)).Status);
         Assert.Equal("ana\ttoken expires in 30 days\tadmin, write /orders/ana/\n", (await User("list")).Output);
-        Assert.Equal(new Cli(0, "ana removed\n", ""), await User("remove", "ana"));
+        Assert.Equal(new CliRun(0, "ana removed\n", ""), await User("remove", "ana"));
         Assert.Equal(401, (await _server.Send("GET", "/v1/users", next)).Status);
     }
 
@@ -120,16 +122,16 @@ public sealed class UsersApiSpecs : IAsyncLifetime
     {
         _users.Add("ana", Ana);
 
-        Assert.Equal(new Cli(1, "", "raft: The user ana exists already.\n"), await User("add", "ana"));
-        Assert.Equal(new Cli(1, "", "raft: There is no user bob.\n"), await User("grant", "bob", "read", "a"));
+        Assert.Equal(new CliRun(1, "", "raft: The user ana exists already.\n"), await User("add", "ana"));
+        Assert.Equal(new CliRun(1, "", "raft: There is no user bob.\n"), await User("grant", "bob", "read", "a"));
         Assert.Equal(
-            new Cli(2, "", "raft: PREFIX is missing: add what the keys begin with, or \"\" for all keys\n"),
+            new CliRun(2, "", "raft: PREFIX is missing: add what the keys begin with, or \"\" for all keys\n"),
             await User("grant", "ana", "read"));
         Assert.Equal(
-            new Cli(2, "", "raft: admin is a right for the whole cluster, without a prefix.\n"),
+            new CliRun(2, "", "raft: admin is a right for the whole cluster, without a prefix.\n"),
             await User("grant", "ana", "admin", "a/"));
         Assert.Equal(
-            new Cli(2, "", "raft: --ttl 5: must be a time such as 90s, 12h or 30d\n"),
+            new CliRun(2, "", "raft: --ttl 5: must be a time such as 90s, 12h or 30d\n"),
             await User("add", "bob", "--ttl", "5"));
         Assert.Equal(0, (await User("add", "bob", "--ttl", "1.5h")).Code);
         Assert.StartsWith("raft: name must have 1 to 64", (await User("add", "b b")).Error, StringComparison.Ordinal);
@@ -140,16 +142,16 @@ public sealed class UsersApiSpecs : IAsyncLifetime
     {
         await using var open = await SecuredServer.Start(settings => settings, new LocalUsers().Administration);
 
-        var refused = await Cli.Run("user", "add", "ana", "--nodes", open.Address.ToString());
+        var refused = await CliRun.Run("user", "add", "ana", "--nodes", open.Address.ToString());
 
         Assert.Equal(
-            new Cli(1, "", "raft: This node does not use tokens. "
+            new CliRun(1, "", "raft: This node does not use tokens. "
                 + "Set raft.host.http.tokens on all nodes first.\n"),
             refused);
     }
 
-    private Task<Cli> User(params string[] arguments) =>
-        Cli.Run(["user", .. arguments, "--nodes", _server.Address.ToString(), "--token", Admin]);
+    private Task<CliRun> User(params string[] arguments) =>
+        CliRun.Run(["user", .. arguments, "--nodes", _server.Address.ToString(), "--token", Admin]);
 
     private async Task<List<string>> Pages(string query)
     {

@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Users;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>One table of operations and users, for HTTP, gRPC and the gateway, tokens and certificates.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

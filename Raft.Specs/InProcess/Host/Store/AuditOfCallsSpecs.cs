@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>The audit log has the true outcome and the keys of a request of each protocol.</summary>
 public sealed class AuditOfCallsSpecs : ServiceFixture

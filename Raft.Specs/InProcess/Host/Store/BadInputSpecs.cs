@@ -4,7 +4,7 @@ using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Bad input gets an error that the client's library knows.</summary>
 public sealed class BadInputSpecs : ServiceFixture

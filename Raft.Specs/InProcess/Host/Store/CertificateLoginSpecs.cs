@@ -5,9 +5,10 @@ using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Users;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>When the common name of a client's certificate gives rights, and when it does not.</summary>
 public sealed class CertificateLoginSpecs : ServiceFixture

@@ -8,8 +8,9 @@ using Raft.Host.Live;
 using Raft.Host.Nodes;
 using Raft.Host.Security;
 using Raft.Host.Store;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>The budgets for clients follow the memory, leave room for others, and name their setting.</summary>
 public sealed class ClientLimitSpecs

@@ -1,6 +1,7 @@
 using Grpc.Core;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>A node that has lost its disk does not know whether its cluster has users.</summary>
 public sealed class EmptyNodeSpecs

@@ -2,7 +2,7 @@ using System.Text;
 using Grpc.Core;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Names, passwords and permissions are read as etcd reads them.</summary>
 public sealed class EtcdUserInputSpecs : ServiceFixture

@@ -7,7 +7,7 @@ using Raft.Host.Store;
 using Order = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortOrder;
 using Target = Raft.Host.Etcd.Protocol.RangeRequest.Types.SortTarget;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>A result that is larger than the memory for responses arrives whole, in any order and protocol.</summary>
 public sealed class LargeResponseSpecs : ServiceFixture

@@ -7,7 +7,7 @@ using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>A small request with very many fields must not become a large heap of objects.</summary>
 public sealed class ManyFieldsSpecs : ServiceFixture

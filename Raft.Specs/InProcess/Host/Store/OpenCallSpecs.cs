@@ -4,9 +4,9 @@ using Raft.Actors.Store;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Users;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Streams and waiting calls, and leases that several users could share.</summary>
 public sealed class OpenCallSpecs : ServiceFixture

@@ -8,7 +8,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>
 /// The shared pool of arrays keeps what a request has rented, outside of all budgets. So no response rents an array for

@@ -1,7 +1,7 @@
 using Raft.Actors.Store;
 using Raft.Host.Store;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Watches of one range that resume after a gap. Its keys have last changed at revision 10.</summary>
 public sealed class RangeProofSpecs : IDisposable

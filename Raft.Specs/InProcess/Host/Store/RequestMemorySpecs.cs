@@ -5,8 +5,9 @@ using Grpc.Core;
 using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
+using Raft.Specs.InProcess.Host.Fixtures;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>A request counts with the memory that it needs, and not with its bytes on the wire.</summary>
 public sealed class RequestMemorySpecs

@@ -5,9 +5,9 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
-using static Raft.Specs.Etcd.EtcdNode;
+using static Raft.Specs.InProcess.Host.Etcd.EtcdNode;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>One budget covers the responses of all protocols that their clients have not read.</summary>
 public sealed class ResponseMemorySpecs : ServiceFixture

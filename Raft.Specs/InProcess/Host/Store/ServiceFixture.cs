@@ -6,9 +6,10 @@ using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Fixtures;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>A node with users, an audit log and a small budget for responses, and a client for all protocols.</summary>
 public abstract class ServiceFixture : IAsyncLifetime

@@ -7,7 +7,7 @@ using Grpc.Net.Client;
 using Raft.Host.Etcd;
 using Raft.Host.Etcd.Protocol;
 
-namespace Raft.Specs.Host.Service;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Sends any request to a node: over HTTP, over gRPC, and to the JSON gateway.</summary>
 /// <param name="address">The node.</param>

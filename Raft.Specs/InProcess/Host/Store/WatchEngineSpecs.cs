@@ -4,7 +4,7 @@ using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Store.Watches;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Host.Store;
 
 /// <summary>Which watch gets which changes, with the real store and without a clock.</summary>
 public sealed class WatchEngineSpecs : IDisposable

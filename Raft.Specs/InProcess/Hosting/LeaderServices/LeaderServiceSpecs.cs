@@ -5,10 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Specs.Embedding.Admin;
-using Raft.Specs.Embedding.Problems;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.InProcess.Groups;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting.LeaderServices;
 
 /// <summary>A service that runs only on the leader.</summary>
 public sealed class LeaderServiceSpecs

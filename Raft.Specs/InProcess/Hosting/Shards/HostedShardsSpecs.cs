@@ -11,12 +11,12 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 using Mutable = Shop.Mutable;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Hosting.Shards;
 
 /// <summary>Typed shards in Akka.Hosting.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -2,9 +2,9 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Hosting.Shards;
 
 /// <summary>Several groups that share the keys.</summary>
 public sealed class ShardsSpecs

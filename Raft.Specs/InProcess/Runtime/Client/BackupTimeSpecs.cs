@@ -1,7 +1,7 @@
 using Raft.Testing;
 using Shop;
 
-namespace Raft.Specs.Library.Client;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 public sealed class BackupTimeSpecs
 {

@@ -3,13 +3,14 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>The client of a process whose own node cannot serve, in virtual time.</summary>
 public sealed class FailoverRouteSpecs : IDisposable

@@ -9,14 +9,14 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Persistence;
-using Raft.Specs.Embedding.Machines;
-using Raft.Specs.Library.PersistentActors;
+using Raft.Specs.InProcess.Persistence;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 using Shop;
 using Mutable = Shop.Mutable;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>
 /// Each way from a process to its group, with each fault of that process's own node, in virtual time. A new kind of

@@ -4,10 +4,10 @@ using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>A client in a process without a node finds its group, over real connections.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -6,7 +6,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>The client gateway as an actor. <c>Driver/ClientCallsSpecs.cs</c> has the specs of its decisions.</summary>
 public sealed class GatewaySpecs : TestKit

@@ -5,10 +5,11 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Typed.Mutable;
 using Raft.Testing;
 using Shop.Mutable;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>Actors use a group as an actor.</summary>
 public sealed class GroupActorSpecs : TestKit

@@ -3,11 +3,11 @@ using Akka.TestKit.Xunit2;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
-using Raft.Specs.Pure.Driver;
-using static Raft.Specs.Pure.Driver.LargeAnswerWorld;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.Pure.Core.Driver;
+using static Raft.Specs.Pure.Core.Driver.LargeAnswerWorld;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>A leader, a follower and a client without a node, in three actor systems with Akka.Remote.</summary>
 public sealed class LargeAnswerOverRemoteSpecs : TestKit

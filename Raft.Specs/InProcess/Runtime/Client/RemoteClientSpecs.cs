@@ -5,9 +5,9 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>A client and a node in two actor systems with Akka.Remote. The spec is the node.</summary>
 public sealed class RemoteClientSpecs() : TestKit(Remoting)

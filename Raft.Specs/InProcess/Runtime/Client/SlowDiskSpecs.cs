@@ -2,10 +2,11 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Replicated;
+using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Runtime.Client;
 
 /// <summary>A process whose node needs long for each write, in virtual time.</summary>
 public sealed class SlowDiskSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>Checks that all state machines of a cluster apply the same commands (State Machine Safety).</summary>
 internal sealed class AgreementAudit

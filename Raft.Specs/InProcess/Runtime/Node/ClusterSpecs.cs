@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>What only real node actors in virtual time can show, beyond <see cref="ScenarioSpecs"/>.</summary>
 public sealed class ClusterSpecs : NodeSpecs

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Library;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 public sealed class DirectDispatcherSpecs : IDisposable
 {

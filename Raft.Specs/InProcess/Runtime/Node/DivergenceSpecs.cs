@@ -2,10 +2,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Node;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The nodes of a group compare themselves, and report a difference within ten seconds.</summary>
 public sealed class DivergenceSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>A node sends no promise before the journal has answered, also if the node crashes.</summary>
 public sealed class DurabilitySpecs : NodeSpecs

@@ -1,6 +1,6 @@
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary><c>raft.journal-deadline</c> is the limit for each write to the journal, also for the first one.</summary>
 public sealed class FirstWriteDeadlineSpecs : NodeSpecs

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>A node that cannot keep a promise stops, and logs the reason in one line.</summary>
 public sealed class GuardianSpecs : NodeSpecs

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The metrics of a cluster in virtual time.</summary>
 public sealed class MeasureSpecs : NodeSpecs

@@ -3,7 +3,7 @@ using Raft.Actors;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary><c>raft.members</c> of n1, beside the members that it has stored.</summary>
 public sealed class MemberListSpecs

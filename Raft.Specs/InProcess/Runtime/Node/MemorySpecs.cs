@@ -8,7 +8,7 @@ using Raft.Actors.Replicated;
 using Raft.Actors.Store;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The library's state machines in processes with very little memory.</summary>
 public sealed class MemorySpecs : IDisposable

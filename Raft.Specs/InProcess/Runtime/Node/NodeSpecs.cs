@@ -4,7 +4,7 @@ using Akka.TestKit.Xunit2;
 using Raft.Actors;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// The base class for specs of node actors: a TestKit in virtual time. Its ActorSystem and those of the nodes share one

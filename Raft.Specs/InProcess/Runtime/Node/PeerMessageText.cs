@@ -1,7 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>Peer messages as text, for the trace.</summary>
 internal static class PeerMessageText

@@ -1,6 +1,6 @@
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// Runs a cluster with random faults from seeds. To run one again: <c>Raft.Specs trace faults SEED lines</c>.

@@ -3,7 +3,7 @@ using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// Runs a cluster of five real nodes with random faults: lost, duplicated and delayed messages, slow and failing disks,

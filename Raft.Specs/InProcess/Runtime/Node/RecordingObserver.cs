@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>An observer that stores each picture of a node while it is watched.</summary>
 internal sealed class RecordingObserver : INodeObserver

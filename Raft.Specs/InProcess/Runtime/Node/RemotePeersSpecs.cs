@@ -3,7 +3,7 @@ using Akka.TestKit.Xunit2;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The addresses to which a node sends its messages.</summary>
 public sealed class RemotePeersSpecs : TestKit

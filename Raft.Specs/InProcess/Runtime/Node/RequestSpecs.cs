@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>A node answers each request exactly once, also if the leader changes.</summary>
 public sealed class RequestSpecs : NodeSpecs

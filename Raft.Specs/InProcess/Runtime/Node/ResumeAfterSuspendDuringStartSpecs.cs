@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>An operator suspends a node again while it still starts. It must resume later.</summary>
 public sealed class ResumeAfterSuspendDuringStartSpecs : NodeSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>A command that a gateway sends is applied exactly once.</summary>
 public sealed class SessionSpecs : NodeSpecs

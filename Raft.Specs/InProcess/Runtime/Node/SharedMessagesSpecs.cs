@@ -1,7 +1,7 @@
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>Requests and answers that share a message between two machines.</summary>
 public sealed class SharedMessagesSpecs : NodeSpecs

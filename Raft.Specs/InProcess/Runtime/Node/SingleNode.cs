@@ -3,7 +3,7 @@ using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>One real node, <c>n1</c>. Its peers <c>n2</c> and <c>n3</c> are probes.</summary>
 internal sealed class SingleNode : IDisposable

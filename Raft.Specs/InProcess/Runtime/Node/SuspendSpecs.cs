@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// An operator suspends a node and resumes it. The peers keep their reference to its actor, as with Akka.Remote.

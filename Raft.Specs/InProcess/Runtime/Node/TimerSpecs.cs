@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Processes.Scenarios;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>Heartbeats, the election timeout, and the reaction to a broken connection.</summary>
 public sealed class TimerSpecs : NodeSpecs

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tracing;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>One write has one trace on all nodes.</summary>
 public sealed class TraceSpecs : NodeSpecs

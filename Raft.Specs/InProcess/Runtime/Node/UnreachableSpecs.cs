@@ -4,7 +4,7 @@ using Akka.Remote;
 using Akka.TestKit.Xunit2;
 using Raft.Actors.Node;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The pauses between two attempts to connect to a peer.</summary>
 public sealed class UnreachableSpecs : TestKit

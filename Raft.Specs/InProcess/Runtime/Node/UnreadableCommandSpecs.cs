@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Serialization;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// During a rolling upgrade a client of the new version sends a command that one node cannot read. That node must not
@@ -13,8 +13,11 @@ public sealed class UnreadableCommandSpecs : IDisposable
 {
     private readonly ActorSystem _new = ActorSystem.Create("new", ConfigurationFactory.ParseString("""
         akka { loglevel = OFF, stdout-loglevel = OFF }
-        akka.actor.serializers.deposits = "Raft.Specs.Embedding.UnreadableCommandSpecs+Deposits, Raft.Specs"
-        akka.actor.serialization-bindings { "Raft.Specs.Embedding.UnreadableCommandSpecs+Deposit, Raft.Specs" = deposits }
+        akka.actor.serializers.deposits =
+            "Raft.Specs.InProcess.Runtime.Node.UnreadableCommandSpecs+Deposits, Raft.Specs"
+        akka.actor.serialization-bindings {
+          "Raft.Specs.InProcess.Runtime.Node.UnreadableCommandSpecs+Deposit, Raft.Specs" = deposits
+        }
         """));
 
     private readonly ActorSystem _old =

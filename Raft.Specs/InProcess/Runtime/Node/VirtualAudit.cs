@@ -2,7 +2,7 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The checks that apply to each scenario with real nodes.</summary>
 internal sealed class VirtualAudit(VirtualWorld world)

@@ -8,7 +8,7 @@ using Raft.Testing;
 using Raft.Testing.Simulation;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>A process of a <see cref="RaftTestCluster"/> with one node, whose messages and state are checked.</summary>
 internal sealed class VirtualNode

@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>The peers of a node on the virtual network. Each message is checked.</summary>
 internal sealed class VirtualPeers(VirtualWorld world, NodeId self, PromiseAudit audit)

@@ -6,7 +6,7 @@ using Raft.Specs.Processes.Scenarios;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>
 /// A <see cref="RaftTestCluster"/> with the checks of these specs. Journals answer at once or as the fault plan

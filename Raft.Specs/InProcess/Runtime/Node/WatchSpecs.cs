@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Node;
+namespace Raft.Specs.InProcess.Runtime.Node;
 
 /// <summary>An observer gets the pictures of a node, and does not change the node.</summary>
 public sealed class WatchSpecs : NodeSpecs

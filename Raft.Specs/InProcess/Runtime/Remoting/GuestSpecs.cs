@@ -12,12 +12,10 @@ using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Remoting;
-using Raft.Specs.Host;
-using Raft.Specs.Host.Security;
-using Raft.Specs.Library.AkkaFacts;
-using Raft.Specs.Tidy;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.Remoting;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>The library in the Akka.Remote of an application, on real sockets.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

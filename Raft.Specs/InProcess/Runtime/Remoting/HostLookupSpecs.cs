@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 
-namespace Raft.Specs.Library.Remoting;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>Names of peers, with name servers that are slow, fail or change their mind.</summary>
 public sealed class HostLookupSpecs

@@ -1,10 +1,10 @@
 using Akka.Configuration;
 using Akka.Remote;
 using Raft.Actors;
-using Raft.Specs.Library.Groups;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>Nodes in several actor systems find each other again, over Akka.Remote.</summary>
 public sealed class LoopbackSpecs

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Raft.Actors.Remoting;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>The reads of a connection that stays out of .NET's event loop, on real sockets.</summary>
 public sealed class PeerStreamSpecs : IDisposable

@@ -13,9 +13,10 @@ using Raft.Actors.Remoting;
 using Raft.Actors.Tls;
 using Raft.Host.Nodes;
 using Raft.Host.Security;
-using Raft.Specs.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Host;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>A node's transport of Akka.Remote, on real sockets, also with Akka's own at the other end.</summary>
 public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable

@@ -7,10 +7,10 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Remoting;
 using Raft.Actors.Security;
-using Raft.Specs.Library.AkkaFacts;
-using Raft.Specs.Pure.Protocol;
+using Raft.Specs.Pure.Core.Protocol;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Library.Remoting;
+namespace Raft.Specs.InProcess.Runtime.Remoting;
 
 /// <summary>Messages between nodes pass by the actors of Akka.Remote, and the other end need not know.</summary>
 public sealed class ShortcutSpecs
@@ -106,7 +106,7 @@ public sealed class ShortcutSpecs
     {
         foreach (var (type, manifest) in RaftCodec.Types.Where(one => RaftCodec.Travels(one.Manifest)))
         {
-            var message = new Samples(5).Draw(type);
+            var message = new RandomValues(5).Draw(type);
             var bytes = RaftCodec.Encode(message);
 
             var read = RaftCodec.DecodeRented(manifest, bytes);

@@ -3,7 +3,7 @@ using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Consensus;
 
-namespace Raft.Specs.Library;
+namespace Raft.Specs.InProcess.Runtime.Settings;
 
 /// <summary>.NET reads the words of a configuration in any letter case, and so do we.</summary>
 public sealed class SettingsWordSpecs

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Backups whose callers do not wait for them, with real files.</summary>
 public sealed class AbandonedBackupSpecs : IAsyncLifetime

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The archive of the log in real files, with the default settings.</summary>
 public sealed class ArchiveFolderSpecs : IDisposable

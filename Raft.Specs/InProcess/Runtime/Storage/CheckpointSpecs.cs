@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 using Raft.Actors;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The journal runs its own checkpoints, and no failure or other connection loses an event.</summary>
 public sealed class CheckpointSpecs() : TestKit(ConfigurationFactory.ParseString(

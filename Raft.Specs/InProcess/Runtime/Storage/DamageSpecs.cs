@@ -1,4 +1,6 @@
-namespace Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Node;
+
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// A node finds a damaged or unusable file when it starts or writes. It repairs or names the file.
@@ -261,7 +263,7 @@ public sealed class DamageSpecs : IAsyncLifetime
             using var begin = other.CreateCommand();
             begin.CommandText = "BEGIN IMMEDIATE";
             begin.ExecuteNonQuery();
-            var write = _node.Group.Client.Execute(Node.KeyValues.Put("x", "2"), TimeSpan.FromSeconds(2));
+            var write = _node.Group.Client.Execute(KeyValues.Put("x", "2"), TimeSpan.FromSeconds(2));
 
             Assert.Contains("database is locked", await _node.ReasonOfEnd());
             Assert.IsNotType<Raft.Actors.Protocol.CommandAnswer.Committed>(await write);

@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The journal, the snapshots and the file of the store follow the state downwards.</summary>
 public sealed class DeletedKeysSpecs : IAsyncLifetime

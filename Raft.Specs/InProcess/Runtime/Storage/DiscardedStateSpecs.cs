@@ -3,7 +3,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>What the files of a node keep about a state that is taken for wrong.</summary>
 public sealed class DiscardedStateSpecs : IAsyncLifetime, IDisposable

@@ -5,9 +5,10 @@ using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// Three nodes of the key-value store with real files, in one process and in real time. Each has an actor system of its
@@ -60,15 +61,15 @@ internal sealed class DiskGroup : IPeers, IDisposable
 
     /// <summary>Writes a value and waits until it is committed.</summary>
     public async Task Set(int node, string key, string value) => Assert.IsType<CommandAnswer.Committed>(
-        await this[node].Local.Execute(Node.KeyValues.Put(key, value), DiskNode.MaxWait));
+        await this[node].Local.Execute(KeyValues.Put(key, value), DiskNode.MaxWait));
 
     /// <summary>Reads a key on a node. Fails if the node stops.</summary>
     public async Task<string?> Get(int node, string key, ReadConsistency consistency = ReadConsistency.Linearizable)
     {
-        var read = this[node].Local.Read(Node.KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
+        var read = this[node].Local.Read(KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
         if (await read is not ReadAnswer.Value && this[node].Stopped is var stopped)
             await Task.WhenAny(stopped, Task.Delay(TimeSpan.FromSeconds(1))).Unwrap();
-        return Node.KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(await read));
+        return KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(await read));
     }
 
     /// <summary>Takes a snapshot on each node, after it has applied all writes.</summary>

@@ -8,10 +8,11 @@ using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.InProcess.Runtime.Node;
 using static Raft.Actors.Hosting.HoconText;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// A single node with the real SQLite journal and snapshot store in its own files. It runs in real time. A spec waits
@@ -135,7 +136,7 @@ internal sealed class DiskNode : IAsyncLifetime
     {
         await Settle();
         return Assert.IsType<CommandAnswer.Committed>(
-            await Group.Client.Execute(Node.KeyValues.Put(key, value), MaxWait));
+            await Group.Client.Execute(KeyValues.Put(key, value), MaxWait));
     }
 
     /// <summary>
@@ -154,9 +155,9 @@ internal sealed class DiskNode : IAsyncLifetime
     /// <summary>Does a linearizable read.</summary>
     public async Task<string?> Get(string key)
     {
-        var read = Node.KeyValues.Get(key);
+        var read = KeyValues.Get(key);
         var answer = await Group.Client.Read(read.Query, ReadConsistency.Linearizable, MaxWait);
-        return Node.KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(answer));
+        return KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(answer));
     }
 
     /// <summary>Takes a snapshot now.</summary>

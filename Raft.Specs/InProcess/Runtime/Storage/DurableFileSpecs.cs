@@ -1,6 +1,6 @@
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>What a change of files leaves behind. The specs of power failures check that it is on the disk.</summary>
 public sealed class DurableFileSpecs : IDisposable

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using static Raft.Actors.Storage.State.SqliteStructures;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// A disk below SQLite that can fail: a layer over SQLite's own access to files (https://sqlite.org/vfs.html). It knows

@@ -6,8 +6,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The lock that keeps two processes from running the same node.</summary>
 public sealed class FileLockSpecs : IAsyncLifetime
@@ -71,7 +72,7 @@ public sealed class FileLockSpecs : IAsyncLifetime
                 () => copy.Stopped.WaitAsync(DiskNode.MaxWait));
             Assert.Contains("(raft-disk-n1 in the actor system hosts of this process)", refused.Message);
             Assert.IsType<CommandAnswer.Committed>(
-                await other.Client.Execute(Node.KeyValues.Put("y", "2"), DiskNode.MaxWait));
+                await other.Client.Execute(KeyValues.Put("y", "2"), DiskNode.MaxWait));
             Assert.Contains("in use by another node", (await _node.Check()).Damage);
         }
         finally

@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>A file becomes smaller when most of its data is deleted.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

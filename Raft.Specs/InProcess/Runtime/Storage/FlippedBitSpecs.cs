@@ -1,7 +1,7 @@
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// One bit is flipped at random places in all files of a stopped node, one at a time. RAFT_FLIPS is their number.

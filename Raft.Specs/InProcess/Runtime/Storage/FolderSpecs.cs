@@ -6,9 +6,10 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Host.Nodes;
+using Raft.Specs.InProcess.Runtime.Node;
 using Raft.Specs.Processes;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>What a node finds in its folder besides its own data, with real files.</summary>
 public sealed class FolderSpecs : IAsyncLifetime
@@ -189,7 +190,7 @@ public sealed class FolderSpecs : IAsyncLifetime
         File.Delete(_node.Journal + ending);
 
         Assert.IsNotType<CommandAnswer.Committed>(
-            await _node.Group.Client.Execute(Node.KeyValues.Put("x", "2"), TimeSpan.FromSeconds(5)));
+            await _node.Group.Client.Execute(KeyValues.Put("x", "2"), TimeSpan.FromSeconds(5)));
         Assert.Contains($"journal.db{ending} has been deleted", await _node.ReasonOfEnd());
     }
 

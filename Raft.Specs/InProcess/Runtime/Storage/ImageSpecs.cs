@@ -3,7 +3,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Images of a large state, in files and in other places.</summary>
 public sealed class ImageSpecs : IAsyncLifetime

@@ -1,7 +1,8 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>A node with the real SQLite journal: its rows, its recovery and the size of its files.</summary>
 public sealed class JournalSpecs : IAsyncLifetime
@@ -71,7 +72,7 @@ public sealed class JournalSpecs : IAsyncLifetime
 
         var after = await _node.Group.Client.Status(DiskNode.MaxWait);
         Assert.True(after.Term > before.Term);
-        Assert.Equal(20, Node.KeyValues.ContentOf(_node.Machine).Count);
+        Assert.Equal(20, KeyValues.ContentOf(_node.Machine).Count);
     }
 
     [Fact]

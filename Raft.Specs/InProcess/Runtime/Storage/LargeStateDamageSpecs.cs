@@ -2,8 +2,9 @@ using System.Text;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>One flipped bit in the files of a large state never becomes an answer.</summary>
 public sealed class LargeStateDamageSpecs : IAsyncLifetime
@@ -56,7 +57,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
         DiskNode.FlipInFile(file, Needle);
         _node.Start("state-memory = 1KiB");
 
-        _ = _node.Group.Client.Execute(Node.KeyValues.Put("x", "2"), DiskNode.MaxWait);
+        _ = _node.Group.Client.Execute(KeyValues.Put("x", "2"), DiskNode.MaxWait);
 
         await IsRefused(file);
     }

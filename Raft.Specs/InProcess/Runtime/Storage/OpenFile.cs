@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Reads or damages a file that a running node has open.</summary>
 internal static class OpenFile

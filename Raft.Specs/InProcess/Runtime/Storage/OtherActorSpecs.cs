@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Other persistent actors of the application can use the plug-ins too.</summary>
 public sealed class OtherActorSpecs : IAsyncLifetime

@@ -5,7 +5,7 @@ using Raft.Actors.Storage.State;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Damage to the file of a store after it was opened and verified.</summary>
 public sealed class PageChecksumSpecs : IDisposable

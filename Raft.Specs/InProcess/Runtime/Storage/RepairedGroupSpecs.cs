@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>A node with real files repairs damage without a command.</summary>
 public sealed class RepairedGroupSpecs : IDisposable

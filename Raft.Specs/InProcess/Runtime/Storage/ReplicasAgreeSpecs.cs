@@ -4,9 +4,9 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// The state machines of three nodes get the same random commands, and must have the same answers, hashes and images.

@@ -2,7 +2,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>What one client does with a lease must not harm another one.</summary>
 public sealed class SharedLeaseSpecs : IAsyncLifetime

@@ -4,9 +4,10 @@ using Raft.Actors;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The high-water marks of several groups in one snapshot store.</summary>
 public sealed class SharedMarksSpecs

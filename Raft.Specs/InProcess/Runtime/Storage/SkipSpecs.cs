@@ -1,8 +1,8 @@
 using System.Globalization;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Node;
+using Raft.Specs.InProcess.Runtime.Node;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>An entry that stops the state machine, with real files.</summary>
 public sealed class SkipSpecs : IAsyncLifetime

@@ -4,7 +4,7 @@ using Akka.TestKit;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// The journal plug-in: answered events are on the disk, and an error of one actor does not affect others.

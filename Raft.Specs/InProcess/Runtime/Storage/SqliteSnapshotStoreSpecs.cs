@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The snapshot store plug-in.</summary>
 public sealed class SqliteSnapshotStoreSpecs : StoragePluginSpecs

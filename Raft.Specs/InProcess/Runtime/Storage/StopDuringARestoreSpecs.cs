@@ -1,9 +1,9 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Storage;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>A node stops while it writes a large image to its disk, and starts again in the same process.</summary>
 public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Raft.Actors;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 public sealed class StorageDispatcherSpecs
 {

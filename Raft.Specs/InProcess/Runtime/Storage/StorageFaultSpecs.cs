@@ -4,7 +4,7 @@ using Akka.TestKit.Xunit2;
 using Raft.Actors;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// The real journal plug-in on a disk that fails: the power goes off in the middle of a write, processes are killed,

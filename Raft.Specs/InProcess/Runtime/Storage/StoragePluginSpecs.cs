@@ -3,7 +3,7 @@ using Akka.TestKit.Xunit2;
 using Microsoft.Data.Sqlite;
 using Raft.Actors;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// A journal or a snapshot store with its own file. The spec replaces the persistent actor and uses the protocol of

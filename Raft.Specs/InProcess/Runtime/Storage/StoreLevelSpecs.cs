@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The log takes the level of the store's budget by itself, but only if the store needs it.</summary>
 public sealed class StoreLevelSpecs : IAsyncLifetime

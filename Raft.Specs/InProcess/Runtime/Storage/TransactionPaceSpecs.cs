@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Only a fast journal of many groups that are already waiting pauses between its transactions.</summary>
 public sealed class TransactionPaceSpecs

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>
 /// Reads a write-ahead file of SQLite (https://sqlite.org/fileformat2.html#walformat). So the specs see the

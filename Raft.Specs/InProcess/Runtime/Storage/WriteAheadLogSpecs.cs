@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Library.Storage;
+namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>The check of SQLite's write-ahead log, with logs that SQLite has written.</summary>
 public sealed class WriteAheadLogSpecs : IDisposable

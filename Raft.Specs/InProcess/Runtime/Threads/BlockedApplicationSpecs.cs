@@ -1,8 +1,8 @@
 using Raft.Actors;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.Pure.Typed;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Runtime.Threads;
 
 /// <summary>What a node does on its own threads, while a hook blocks the only thread of all other actors.</summary>
 public sealed class BlockedApplicationSpecs : IDisposable

@@ -5,9 +5,10 @@ using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Library.Groups.GroupHosts;
+using Raft.Specs.InProcess.Fixtures;
+using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 
-namespace Raft.Specs.Library.Groups;
+namespace Raft.Specs.InProcess.Runtime.Threads;
 
 /// <summary>The threads that the groups of a process share, and what a stopped group leaves behind.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

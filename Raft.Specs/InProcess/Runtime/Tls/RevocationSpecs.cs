@@ -2,8 +2,9 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Host.Security;
+using Raft.Specs.InProcess.Host.Security;
 
-namespace Raft.Specs.Host.Security;
+namespace Raft.Specs.InProcess.Runtime.Tls;
 
 /// <summary>No spelling of a name, and no cut in a file, lets a revoked client in.</summary>
 public sealed class RevocationSpecs : IDisposable

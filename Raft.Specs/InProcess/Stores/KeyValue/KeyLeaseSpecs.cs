@@ -2,9 +2,9 @@ using System.Diagnostics;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
-using Raft.Specs.Library.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Stores.KeyValue;
 
 /// <summary>Leases of the key-value store on a real node, in real time: see <see cref="DiskNode"/>.</summary>
 public sealed class KeyLeaseSpecs : IAsyncLifetime

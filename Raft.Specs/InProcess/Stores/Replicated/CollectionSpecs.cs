@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Testing;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>Counters, sets and queues on three nodes in virtual time.</summary>
 public sealed class CollectionSpecs : IDisposable

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>The API of values, dictionaries and lists.</summary>
 public sealed class ContainerSpecs(SharedGroup shared) : IClassFixture<SharedGroup>

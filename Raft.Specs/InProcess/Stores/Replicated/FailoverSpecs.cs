@@ -2,9 +2,9 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>
 /// Three actor systems share data over Akka.Remote, and one of them stops.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>Events and waits for leadership.</summary>
 public sealed class LeadershipSpecs(SharedGroup shared) : IClassFixture<SharedGroup>

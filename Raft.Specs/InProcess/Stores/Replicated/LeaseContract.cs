@@ -1,6 +1,6 @@
 using Akka.Coordination;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>
 /// What the split-brain resolver, a cluster singleton and sharding require of a lease. A derived class creates the

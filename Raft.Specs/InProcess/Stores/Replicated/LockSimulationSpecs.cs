@@ -2,7 +2,7 @@ using Raft.Actors.Replicated;
 using Raft.Testing;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>
 /// The real lock client on three nodes in virtual time. Owners cancel their waits and releases and try again at once,

@@ -1,6 +1,6 @@
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>The API of locks.</summary>
 public sealed class LockSpecs(SharedGroup shared) : IClassFixture<SharedGroup>

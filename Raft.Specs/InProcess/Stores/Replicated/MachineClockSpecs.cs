@@ -1,7 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Timing;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>The clock of leases and locks.</summary>
 public sealed class MachineClockSpecs

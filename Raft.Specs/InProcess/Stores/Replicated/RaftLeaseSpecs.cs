@@ -3,9 +3,8 @@ using Akka.Configuration;
 using Akka.Coordination;
 using Raft.Actors.Configuration;
 using Raft.Actors.Leases;
-using Raft.Specs.Library.Replicated;
 
-namespace Raft.Specs.Embedding;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>The leases of a Raft group: the common rules for leases, and more.</summary>
 public sealed class RaftLeaseSpecs(SharedGroup shared)

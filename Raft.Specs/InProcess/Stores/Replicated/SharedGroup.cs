@@ -2,9 +2,9 @@ using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 
-namespace Raft.Specs.Library.Replicated;
+namespace Raft.Specs.InProcess.Stores.Replicated;
 
 /// <summary>A group of one node that replicates containers, with its own disk. All specs of a class share it.</summary>
 public sealed class SharedGroup : IDisposable

@@ -3,9 +3,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
-using static Raft.Specs.Embedding.Machines.Keeper;
+using static Raft.Specs.InProcess.Typed.Immutable.Keeper;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>
 /// Each attribute of System.Text.Json is honoured, has no effect on storage, or is refused at startup. The JSON in

@@ -1,11 +1,12 @@
 using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Groups;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Till;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>A release changes the effects or timers of an old command, and has no new Version for it.</summary>
 public sealed class ChangedEffectSpecs
@@ -129,7 +130,7 @@ public sealed class ChangedEffectSpecs
         using var cluster = new RaftTestCluster(StartOld);
         Send(cluster, new Buy("ana"));
         var (late, isRemoved) = (cluster.Nodes[2], past == "was removed");
-        var (member, others) = (Problems.Ward.MemberOf(late), cluster.Nodes[0]);
+        var (member, others) = (Ward.MemberOf(late), cluster.Nodes[0]);
         late.ImagesOf("till").SmallBytes = 1;
         foreach (var upgraded in cluster.Nodes.Take(isRemoved ? 2 : 3))
             cluster.Restart(upgraded, node => node.Start("till", () => new Till("", Run)));

@@ -6,7 +6,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>The commands and queries of a RaftMachine. A bad one fails alone.</summary>
 public sealed class CommandSpecs

@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>Short calls for clusters with a <see cref="Diary"/>.</summary>
 internal static class DiaryCluster

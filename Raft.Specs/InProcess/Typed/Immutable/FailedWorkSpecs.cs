@@ -4,7 +4,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Parcels;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>Handlers of failures, and operators' orders for effects, on three nodes in virtual time.</summary>
 public sealed class FailedWorkSpecs

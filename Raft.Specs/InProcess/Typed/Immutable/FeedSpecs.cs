@@ -5,7 +5,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>The change feed on a follower.</summary>
 public sealed class FeedSpecs : IDisposable

@@ -5,7 +5,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>A drill with <c>raft.hold-effects</c> does not act on the world.</summary>
 public sealed class HeldEffectSpecs

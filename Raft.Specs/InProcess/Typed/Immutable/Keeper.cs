@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>A machine that only keeps its initial state.</summary>
 internal sealed class Keeper<T>(T state, JsonSerializerOptions? json = null) : RaftMachine<T>(state, json)

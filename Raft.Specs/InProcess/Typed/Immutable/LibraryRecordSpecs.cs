@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>Machines store the library's own records too, so what those gain must not change their JSON.</summary>
 public sealed class LibraryRecordSpecs

@@ -4,12 +4,12 @@ using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>What a RaftMachine holds besides its state, and the share that it gets.</summary>
 public sealed class MachineMemorySpecs

@@ -5,9 +5,10 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Typed.Storable;
 using Raft.Specs.Pure.Typed;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>What a TypedMachine finds out about types that a RaftMachine would refuse.</summary>
 public sealed partial class MutableStateSpecs

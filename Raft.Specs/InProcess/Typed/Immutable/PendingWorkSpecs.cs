@@ -7,7 +7,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Diary;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>Timers and effects on three nodes, in virtual time.</summary>
 public sealed class PendingWorkSpecs

@@ -4,7 +4,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>The types of replies, and how they and the state can change.</summary>
 public sealed class ReplySpecs

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Hosting;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 using Shop.Counting;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>A RaftMachine and its client as services of hosts.</summary>
 public sealed class ServiceSpecs : IDisposable

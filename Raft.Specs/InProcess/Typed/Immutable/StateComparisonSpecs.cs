@@ -5,7 +5,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>The nodes of a RaftMachine notice different states, also if all replies are equal.</summary>
 public sealed class StateComparisonSpecs

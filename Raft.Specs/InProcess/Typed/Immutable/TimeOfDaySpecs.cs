@@ -4,7 +4,7 @@ using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Raft.Specs.Pure.Typed.Planner;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>The time of day, GUIDs and timers for a UTC time on three nodes, in virtual time.</summary>
 public sealed class TimeOfDaySpecs : IDisposable

@@ -1,8 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Typed.Storable;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Immutable;
 
 /// <summary>One variable turns the checks that an older program has not known into warnings.</summary>
 [Collection(nameof(TypeCheckSpecs))]

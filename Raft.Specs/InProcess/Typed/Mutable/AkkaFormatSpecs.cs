@@ -2,7 +2,7 @@ using System.Text;
 using Akka.TestKit.Xunit2;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>A machine on Akka's JSON reads what it read before, and gives no wrong value.</summary>
 public sealed class AkkaFormatSpecs : TestKit

@@ -7,7 +7,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>
 /// What a typed machine stores with System.Text.Json comes back, or is an error that names the cause.

@@ -7,7 +7,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>A typed machine keeps a value, or gives an error that names the cause.</summary>
 public sealed class KeptOrRefusedSpecs : TestKit

@@ -2,10 +2,10 @@ using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Library.Groups;
+using Raft.Specs.InProcess.Fixtures;
 using Shop.Mutable;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>What needs Akka.Remote or a second thread: remote senders, and queries in the background.</summary>
 public sealed class RealThreadSpecs

@@ -8,7 +8,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>A snapshot that cannot be restored never replaces the log.</summary>
 public sealed class SnapshotCheckSpecs

@@ -9,7 +9,7 @@ using Raft.Actors.Replicated;
 using Raft.Testing;
 using Shop.Mutable;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>The code of a user runs in the virtual time of a test cluster.</summary>
 public sealed class TestClusterSpecs

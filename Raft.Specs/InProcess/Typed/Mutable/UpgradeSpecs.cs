@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Typed;
+namespace Raft.Specs.InProcess.Typed.Mutable;
 
 /// <summary>Rolling upgrades of a typed machine.</summary>
 public sealed class UpgradeSpecs : TestKit

@@ -1,6 +1,7 @@
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Typed.Immutable;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>Pages as the replies of a group, and what an index means for its stored state.</summary>
 public sealed class PagedQuerySpecs

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>The collections in an application's requests and responses, with the application's own options.</summary>
 public sealed partial class PlainJsonSpecs

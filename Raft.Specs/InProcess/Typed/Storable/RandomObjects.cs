@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>Creates and prints the values of <see cref="RandomTypes"/>, without any code of the library.</summary>
 internal sealed class RandomObjects(Random random)

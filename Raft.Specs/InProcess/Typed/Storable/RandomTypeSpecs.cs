@@ -2,8 +2,9 @@ using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Typed.Immutable;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>Whatever type a user writes, a RaftMachine loses nothing of it.</summary>
 public sealed class RandomTypeSpecs

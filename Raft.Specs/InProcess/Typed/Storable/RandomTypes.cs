@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>Writes the source of a random type, with the attributes and shapes that a user could give it.</summary>
 internal sealed class RandomTypes(Random random)

@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>Random values of all storable types.</summary>
 internal sealed partial class RandomValues(Random random)

@@ -4,9 +4,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Embedding.Machines.Keeper;
+using Raft.Specs.InProcess.Typed.Immutable;
+using static Raft.Specs.InProcess.Typed.Immutable.Keeper;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>The snapshot of a RaftMachine replaces the log only if it reads back as the state.</summary>
 public sealed class ReadBackSpecs

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
-using static Raft.Specs.Embedding.Machines.Keeper;
+using Raft.Specs.InProcess.Typed.Immutable;
+using static Raft.Specs.InProcess.Typed.Immutable.Keeper;
 
-namespace Raft.Specs.Embedding.Machines;
+namespace Raft.Specs.InProcess.Typed.Storable;
 
 /// <summary>A RaftMachine refuses a type at its start, or keeps each of its values exactly.</summary>
 public sealed class StorableSpecs

@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
-using static Raft.Specs.Embedding.Succession.BillingCluster;
+using static Raft.Specs.InProcess.Typed.Succession.BillingCluster;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>The entry with which a successor takes over, and the way to it.</summary>
 public sealed class ActivationSpecs

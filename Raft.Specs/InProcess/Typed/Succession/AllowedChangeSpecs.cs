@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
-using static Raft.Specs.Embedding.Succession.Rollout;
+using static Raft.Specs.InProcess.Typed.Succession.Rollout;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>No change that the table in changing.md allows raises an alarm.</summary>
 public sealed class AllowedChangeSpecs

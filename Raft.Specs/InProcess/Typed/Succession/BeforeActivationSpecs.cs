@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
-using static Raft.Specs.Embedding.Succession.Rollout;
+using static Raft.Specs.InProcess.Typed.Succession.Rollout;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>A release whose new version is not active yet.</summary>
 public sealed class BeforeActivationSpecs : IDisposable

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>A payment provider. A payment is a customer's period, and must always come with one id.</summary>
 internal sealed class Provider

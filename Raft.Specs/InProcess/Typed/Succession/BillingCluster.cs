@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>Nodes in virtual time that run the releases of the service for subscriptions.</summary>
 internal sealed class BillingCluster : IDisposable

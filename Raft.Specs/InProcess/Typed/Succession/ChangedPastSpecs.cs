@@ -2,9 +2,9 @@ using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
-using static Raft.Specs.Embedding.Succession.Rollout;
+using static Raft.Specs.InProcess.Typed.Succession.Rollout;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>Five sales at 10 are acknowledged, and then a release has the price 12.</summary>
 public sealed class ChangedPastSpecs

@@ -7,10 +7,10 @@ using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Embedding.Admin;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>An operator activates the shards of an application with the raft command.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -138,8 +138,8 @@ public sealed class OperatorSpecs
         }
     }
 
-    private static Task<Cli> Run(ShopCluster shop, params string[] arguments) => RunOn("billing-1", shop, arguments);
+    private static Task<CliRun> Run(ShopCluster shop, params string[] arguments) => RunOn("billing-1", shop, arguments);
 
-    private static Task<Cli> RunOn(string group, ShopCluster shop, params string[] arguments) =>
-        Cli.Run([.. arguments, "--nodes", shop.Root(), "--group", group, "--token", "admin"]);
+    private static Task<CliRun> RunOn(string group, ShopCluster shop, params string[] arguments) =>
+        CliRun.Run([.. arguments, "--nodes", shop.Root(), "--group", group, "--token", "admin"]);
 }

@@ -1,9 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Embedding.Succession.BillingCluster;
+using static Raft.Specs.InProcess.Typed.Succession.BillingCluster;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>What belongs to a version that is not active is converted or refused.</summary>
 public sealed class OtherVersionSpecs : IDisposable

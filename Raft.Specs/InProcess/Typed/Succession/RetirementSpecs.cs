@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
-using static Raft.Specs.Embedding.Succession.BillingCluster;
+using static Raft.Specs.InProcess.Typed.Succession.BillingCluster;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>The end of an old class, and whole rollouts.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
-namespace Raft.Specs.Embedding.Succession;
+namespace Raft.Specs.InProcess.Typed.Succession;
 
 /// <summary>Nodes in virtual time that get one release after another.</summary>
 internal sealed class Rollout(Func<IStateMachine> first, int nodes = 3, string hocon = "") : IDisposable

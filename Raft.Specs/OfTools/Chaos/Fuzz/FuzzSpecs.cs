@@ -1,7 +1,8 @@
-using Raft.Specs.Library.AkkaFacts;
+using Raft.Specs.Tools.Chaos.Fuzz;
+using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.OfTools.Chaos.Fuzz;
 
 /// <summary>A small run of <c>./raft fuzz</c>, with real processes in real time.</summary>
 public sealed class FuzzSpecs(ITestOutputHelper output)

@@ -1,8 +1,9 @@
 using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos.Operator;
 using Xunit.Abstractions;
-using static Raft.Specs.Chaos.Operator.Runbooks;
+using static Raft.Specs.Tools.Chaos.Operator.Runbooks;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.OfTools.Chaos.Operator;
 
 /// <summary>
 /// A sample of <c>./raft chaos --operations</c> and <c>--slips</c> for each use: mainly what can lose data. CI runs

@@ -1,6 +1,6 @@
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.OfTools.Simulation.Linearizability;
 
 /// <summary>Tries all orders of the operations. The specs compare the checker with it on small histories.</summary>
 internal static class BruteForce

@@ -1,6 +1,7 @@
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.OfTools.Simulation.Linearizability;
 
 public class CheckerSpecs
 {

@@ -1,6 +1,8 @@
+using Raft.Specs.Tools.Simulation.Linearizability;
+using Raft.Specs.Tools.Verbs;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.OfTools.Simulation.Linearizability;
 
 public sealed class HistoryFileSpecs : IDisposable
 {
@@ -119,7 +121,7 @@ public sealed class HistoryFileSpecs : IDisposable
     {
         using var text = new StringWriter();
         using var complained = new StringWriter();
-        var exitCode = Verbs.ToolVerb.Run(
+        var exitCode = ToolVerb.Run(
             [CheckHistory.Create()], ["check-history", .. arguments], new() { Output = text, Error = complained })
             .GetAwaiter().GetResult();
         output = text.ToString();

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Raft.Specs.Tools.Simulation.Linearizability;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.OfTools.Simulation.Linearizability;
 
 public partial class HistoryPageSpecs
 {

@@ -1,8 +1,10 @@
 using Microsoft.CodeAnalysis.CSharp;
-using Raft.Specs.Verbs;
+using Raft.Specs.OfTools.Verbs;
+using Raft.Specs.Tools.Simulation.Mutants;
+using Raft.Specs.Tools.Verbs;
 using Xunit.Abstractions;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.OfTools.Simulation.Mutants;
 
 public class MutantSpecs(ITestOutputHelper output)
 {

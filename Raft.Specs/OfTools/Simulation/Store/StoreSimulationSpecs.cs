@@ -1,7 +1,8 @@
 using System.Text;
+using Raft.Specs.Tools.Simulation.Store;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.OfTools.Simulation.Store;
 
 /// <summary>The simulation with the state machine of the program, on its real files.</summary>
 public sealed class StoreSimulationSpecs

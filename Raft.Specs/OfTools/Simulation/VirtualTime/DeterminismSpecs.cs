@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Raft.Specs.Verbs;
+using Raft.Specs.OfTools.Verbs;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 /// <summary>The same seed gives the same trace in another process. Its string hashes are different.</summary>
 public class DeterminismSpecs

@@ -2,7 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 /// <summary>
 /// A scenario without Raft: actors on three systems send each other messages and use timers, on a network with faults.

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 /// <summary>
 /// A scenario without Raft: persistent actors on three systems store messages and send them to each other. Their disks

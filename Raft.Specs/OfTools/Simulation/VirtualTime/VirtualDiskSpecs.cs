@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 /// <summary>Persistent actors of Akka with a virtual disk whose faults the spec decides.</summary>
 public sealed class VirtualDiskSpecs : IDisposable

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 public sealed class VirtualNetworkSpecs : IDisposable
 {

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using Raft.Testing.VirtualTime;
 
-namespace Raft.Specs.Simulation.VirtualTime;
+namespace Raft.Specs.OfTools.Simulation.VirtualTime;
 
 /// <summary>Actors, dispatchers and schedulers of Akka in virtual time.</summary>
 public class VirtualTimeSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 public sealed class BatchPaceSpecs
 {

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>
 /// When a learner becomes a voter (§4.2.1 of the thesis). The rule uses time, so it does not depend on the load.

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>
 /// Compares the log with a list of all entries, over random appends, conflicts, compactions and resets.

@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>A cluster that started again in a new epoch, and nodes of the old epoch.</summary>
 public sealed class EpochSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>Creates the role of one node in a given state. A spec sends it messages and checks what it sends.</summary>
 internal static class Given

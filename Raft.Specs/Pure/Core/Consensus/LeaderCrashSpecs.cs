@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>
 /// After the leader's crash all followers start elections at the same time. The votes must not split, because the next

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 public sealed class PackedLogSpecs
 {

@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 public sealed class PriorityOffersSpecs
 {

@@ -1,6 +1,6 @@
 using Raft.Actors.Consensus;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>
 /// The state of one follower at the leader, and the number of messages that the leader may send ahead.

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>Compares the majorities with a simple count, over random configurations. Half of them are joint.</summary>
 public sealed class QuorumSpecs

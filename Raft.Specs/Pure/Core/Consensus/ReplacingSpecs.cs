@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>One member takes the place of another.</summary>
 public sealed class ReplacingSpecs

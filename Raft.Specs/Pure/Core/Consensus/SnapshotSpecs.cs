@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>Sending a snapshot to a follower that lacks entries from before the leader's log (§7).</summary>
 public sealed class SnapshotSpecs

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Consensus;
+namespace Raft.Specs.Pure.Core.Consensus;
 
 /// <summary>Stale reads: the maximum age of the data, and the entry that the answer must include.</summary>
 public sealed class StaleReadSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>While its state on the disk cannot be changed, a node takes no snapshot. Its log must not grow.</summary>
 public sealed class AheadOfTheDiskSpecs

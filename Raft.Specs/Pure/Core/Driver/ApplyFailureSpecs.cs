@@ -1,8 +1,8 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The advice of a node whose state machine has thrown an exception.</summary>
 public sealed class ApplyFailureSpecs

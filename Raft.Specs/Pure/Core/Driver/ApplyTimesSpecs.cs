@@ -1,7 +1,7 @@
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The times of the state machine, for the metric and for the warning before an election.</summary>
 public sealed class ApplyTimesSpecs

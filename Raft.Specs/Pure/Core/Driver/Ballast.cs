@@ -1,7 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A state machine that only makes the image large.</summary>
 internal sealed class Ballast : IUserMachine, IStateMachine, IMachineImage

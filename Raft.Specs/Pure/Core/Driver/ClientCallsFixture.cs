@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary><see cref="ClientCalls"/> with a clock that the spec advances. The spec also sends the answers.</summary>
 internal sealed class ClientCallsFixture : IClientEffects

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>
 /// A group with many faults, as its clients see it. It has a full queue or no leader, loses or delays requests and

@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>
 /// Clients write for a minute to a group with faults, with many seeds. Each command is applied at most once, and each

@@ -1,8 +1,8 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Driver.ClientCallsFixture;
+using static Raft.Specs.Pure.Core.Driver.ClientCallsFixture;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The rules for a request between its caller and the group.</summary>
 public sealed class ClientCallsSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Driver.ClientCallsFixture;
+using static Raft.Specs.Pure.Core.Driver.ClientCallsFixture;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The session in which a client's commands are numbered.</summary>
 public sealed class ClientSessionSpecs

@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A leader has stored one batch, and its disk needs 80 ms for the next. A message takes 10 ms.</summary>
 public sealed class CommitsDuringAWriteSpecs

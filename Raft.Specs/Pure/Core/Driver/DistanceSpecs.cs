@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A leader gets 200 writes and 100 reads a second at random times. The figures are medians.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A node that drops a result that is too large stays equal to one that had the memory for it.</summary>
 public sealed class DroppedResultSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>Compares the timer wheel of the calls with a simple list.</summary>
 public sealed class DueCallsSpecs

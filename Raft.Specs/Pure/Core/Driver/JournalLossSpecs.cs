@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A node notices that its journal has lost its last events.</summary>
 public sealed class JournalLossSpecs

@@ -1,9 +1,10 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using static Raft.Specs.Pure.Driver.LargeAnswerWorld;
+using Raft.Specs.Pure.Core.Protocol;
+using static Raft.Specs.Pure.Core.Driver.LargeAnswerWorld;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>Answers that are larger than a frame of the transport.</summary>
 public sealed class LargeAnswerSpecs
@@ -294,7 +295,7 @@ public sealed class LargeAnswerSpecs
     {
         for (var seed = 0; seed < 200; seed++)
         {
-            var answer = new Protocol.Samples(seed).Draw<ClientReturn>().Answer;
+            var answer = new RandomValues(seed).Draw<ClientReturn>().Answer;
             var (_, start, rest) = PartCodec.Encode(answer);
 
             Assert.Equal(RaftCodec.Encode(answer), (byte[])[.. start.Span, .. rest.Span]);

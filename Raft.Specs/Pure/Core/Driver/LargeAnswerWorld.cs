@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>
 /// Clients and one node with a network between them, in virtual time. Each message passes the codec, and must fit into

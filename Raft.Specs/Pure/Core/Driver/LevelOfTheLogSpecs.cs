@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The feature level of the log, on a node that applies it.</summary>
 public sealed class LevelOfTheLogSpecs

@@ -3,7 +3,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The feature level of the library stays with the data, and version 0.3.0 cannot overlook it.</summary>
 public sealed class LibraryLevelSpecs

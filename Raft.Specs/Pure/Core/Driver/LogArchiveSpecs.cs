@@ -3,7 +3,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A follower of a large state gets what it missed, although the leader has taken snapshots since.</summary>
 public sealed class LogArchiveSpecs

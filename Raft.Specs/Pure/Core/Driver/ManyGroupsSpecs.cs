@@ -1,16 +1,16 @@
 using Raft.Actors.Autopilot;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Specs.Pure.Autopilot;
+using Raft.Specs.Pure.Groups.Autopilot;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The rules for the number of shards, for their leaders, and for the deletion of a replica.</summary>
 public sealed class ManyGroupsSpecs
 {
     private static readonly RemovalProof Removed = new(new NodeId("gone"), "history", 0);
 
-    private static NodeStatus Digest => Leader(1, 1, 1) with
+    private static NodeStatus Witness => Leader(1, 1, 1) with
     {
         History = "history",
         CommitIndex = 10,
@@ -37,14 +37,14 @@ public sealed class ManyGroupsSpecs
     [Fact]
     public void Only_recent_committed_members_of_its_own_history_release_a_replica()
     {
-        Assert.Null(Removed.Objection(10, Digest));
-        Assert.Null(Removed.Objection(10, Digest with { AreMembersCommitted = false, LastIndex = 10 }));
+        Assert.Null(Removed.Objection(10, Witness));
+        Assert.Null(Removed.Objection(10, Witness with { AreMembersCommitted = false, LastIndex = 10 }));
 
-        Assert.Contains("still a member", (Removed with { Node = new NodeId("n2") }).Objection(10, Digest));
-        Assert.Contains("Try again", Removed.Objection(11, Digest));
-        Assert.Contains("Try again", Removed.Objection(10, Digest with { AreMembersCommitted = false }));
-        Assert.Contains("another group", Removed.Objection(10, Digest with { History = "other" }));
-        Assert.Contains("another group", (Removed with { History = null, Epoch = 5 }).Objection(10, Digest));
+        Assert.Contains("still a member", (Removed with { Node = new NodeId("n2") }).Objection(10, Witness));
+        Assert.Contains("Try again", Removed.Objection(11, Witness));
+        Assert.Contains("Try again", Removed.Objection(10, Witness with { AreMembersCommitted = false }));
+        Assert.Contains("another group", Removed.Objection(10, Witness with { History = "other" }));
+        Assert.Contains("another group", (Removed with { History = null, Epoch = 5 }).Objection(10, Witness));
     }
 
     [Theory]

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The requests of a client to change members, and how it handles the answers.</summary>
 public sealed class MembershipCallSpecs

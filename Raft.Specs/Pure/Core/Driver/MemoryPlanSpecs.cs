@@ -2,7 +2,7 @@ using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>Each simulated node has a small plan. Accounts that the specs fill stand for other groups.</summary>
 public sealed class MemoryPlanSpecs

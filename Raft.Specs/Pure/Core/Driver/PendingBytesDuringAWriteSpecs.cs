@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary><c>raft.pending.max-size</c> is the most bytes of waiting commands, also while the disk is slow.</summary>
 public sealed class PendingBytesDuringAWriteSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The parts of a leader's image on the disk of a follower.</summary>
 public sealed class ReceivedImageSpecs

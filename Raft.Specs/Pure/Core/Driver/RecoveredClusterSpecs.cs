@@ -3,7 +3,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>Empty nodes join a cluster that an operator started again from one survivor.</summary>
 public sealed class RecoveredClusterSpecs

@@ -3,7 +3,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A node replaces what it has lost from the nearest source, and loses nothing more on the way.</summary>
 public sealed class RecoveryOrderSpecs

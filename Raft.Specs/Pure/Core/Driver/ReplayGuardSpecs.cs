@@ -4,7 +4,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A replay must reproduce the node's digest, and a newer release must agree with an older one.</summary>
 public sealed class ReplayGuardSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>An image from a leader that a follower receives during several restarts.</summary>
 public sealed class ResumedImageSpecs

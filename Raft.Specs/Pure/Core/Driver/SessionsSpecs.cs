@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The stored sessions after each entry.</summary>
 public sealed class SessionsSpecs

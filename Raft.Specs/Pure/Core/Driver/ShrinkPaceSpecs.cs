@@ -1,6 +1,6 @@
 using Raft.Actors.Driver;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>When deletes are worth a snapshot.</summary>
 public sealed class ShrinkPaceSpecs

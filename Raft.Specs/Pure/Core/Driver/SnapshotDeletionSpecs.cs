@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The events and images that a node keeps on its disk, and when it deletes them.</summary>
 public sealed class SnapshotDeletionSpecs

@@ -1,8 +1,9 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Core.Consensus;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>The voters do not take their snapshots at the same moment.</summary>
 public sealed class SnapshotTurnSpecs
@@ -36,7 +37,7 @@ public sealed class SnapshotTurnSpecs
         cluster.Run(TimeSpan.FromSeconds(5));
 
         var due = cluster.All.Select(node => new SnapshotPace(node.State!)).Select(pace =>
-            Enumerable.Range(1, 12_000).First(index => pace.IsDueAfter(Consensus.Given.Entry(index, 1), null)));
+            Enumerable.Range(1, 12_000).First(index => pace.IsDueAfter(Given.Entry(index, 1), null)));
 
         Assert.Equal([12_000, 4000, 8000], due);
     }

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>
 /// The snapshots of a state machine whose state rests on the disk. The registers have a model of that disk, which

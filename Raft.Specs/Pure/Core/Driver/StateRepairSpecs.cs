@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A node gives up its state, and gets it again from a leader.</summary>
 public sealed class StateRepairSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 public sealed class StorageDeadlineSpecs
 {

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>Requests at a node that is behind, or that was removed.</summary>
 public sealed class UnfitNodeSpecs

@@ -4,7 +4,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Driver;
+namespace Raft.Specs.Pure.Core.Driver;
 
 /// <summary>A node that was outvoted stays out, and gives its state to no other node.</summary>
 public sealed class VerdictSpecs

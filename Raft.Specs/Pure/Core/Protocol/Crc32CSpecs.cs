@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 public class Crc32CSpecs
 {

@@ -3,12 +3,12 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>Damaged bytes are detected.</summary>
 public class DamageSpecs
 {
-    private static readonly Type[] Records = [.. Samples.Types.Where(Samples.IsRecord)];
+    private static readonly Type[] Records = [.. RandomValues.Types.Where(RandomValues.IsRecord)];
 
     public static TheoryData<string> RecordTypes => [.. Records.Select(t => t.FullName!)];
 
@@ -16,7 +16,7 @@ public class DamageSpecs
     [MemberData(nameof(RecordTypes))]
     public void A_record_with_any_one_byte_changed_is_reported_with_its_manifest(string type)
     {
-        var record = new Samples(11).Draw(RoundTripSpecs.TypeOf(type));
+        var record = new RandomValues(11).Draw(RoundTripSpecs.TypeOf(type));
         var manifest = RaftCodec.ManifestOf(record);
         var written = RaftCodec.Encode(record);
         var random = new Random(11);
@@ -33,7 +33,7 @@ public class DamageSpecs
     [MemberData(nameof(RecordTypes))]
     public void A_record_that_ends_too_early_at_any_byte_is_reported(string type)
     {
-        var record = new Samples(12).Draw(RoundTripSpecs.TypeOf(type));
+        var record = new RandomValues(12).Draw(RoundTripSpecs.TypeOf(type));
         var written = RaftCodec.Encode(record);
         for (var length = 0; length < written.Length; length++)
         {
@@ -45,7 +45,7 @@ public class DamageSpecs
     [Fact]
     public void A_record_with_the_manifest_of_another_type_is_reported()
     {
-        foreach (var written in Records.Select(type => new Samples(13).Draw(type)))
+        foreach (var written in Records.Select(type => new RandomValues(13).Draw(type)))
         {
             var bytes = RaftCodec.Encode(written);
             foreach (var other in RaftCodec.Types.Where(t => Records.Contains(t.Type) && t.Type != written.GetType()))
@@ -140,7 +140,7 @@ public class DamageSpecs
             for (var seed = 0; seed < tries; seed++)
             {
                 ReadOrRefuse(manifest, Noise(random));
-                ReadOrRefuse(manifest, Mutation(random, RaftCodec.Encode(new Samples(seed).Draw(type)), manifest));
+                ReadOrRefuse(manifest, Mutation(random, RaftCodec.Encode(new RandomValues(seed).Draw(type)), manifest));
             }
         }
     }

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>
 /// One value of each type with its bytes from the first version of the format (golden.txt). A node must read the bytes
@@ -67,7 +67,7 @@ public class GoldenSpecs
 
     // The longest of a few random values that is still readable. Most of its fields are set, and all newer ones.
     private static object Telling(Type type) => Enumerable.Range(20, 30_000)
-        .Select(seed => new Samples(seed).Draw(type))
+        .Select(seed => new RandomValues(seed).Draw(type))
         .Where(sample => Tells(Structure.Of(sample), type))
         .OrderBy(sample => RaftCodec.Encode(sample).Length is var size && size > 200 ? size : -size)
         .First();

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>The writer keeps large fields outside of its buffer until the end.</summary>
 public sealed class LargeFieldSpecs

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 public sealed class MemberRulesSpecs
 {

@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>Code acts on the code of a refusal, so its words can change.</summary>
 public sealed class RefusalCodeSpecs

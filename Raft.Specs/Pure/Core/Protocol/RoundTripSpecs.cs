@@ -1,7 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 public class RoundTripSpecs
 {
@@ -22,7 +22,7 @@ public class RoundTripSpecs
     private static readonly Type[] Local =
         [typeof(BackupTaken), typeof(GroupProblem), typeof(GroupProblems), typeof(NodeCertificate)];
 
-    public static TheoryData<string> Types => [.. Samples.Types.Select(t => t.FullName!)];
+    public static TheoryData<string> Types => [.. RandomValues.Types.Select(t => t.FullName!)];
 
     [Theory]
     [MemberData(nameof(Types))]
@@ -30,7 +30,7 @@ public class RoundTripSpecs
     {
         for (var seed = 0; seed < DrawsOfEachType; seed++)
         {
-            var message = new Samples(seed).Draw(TypeOf(type));
+            var message = new RandomValues(seed).Draw(TypeOf(type));
             var read = RaftCodec.Decode(RaftCodec.ManifestOf(message), RaftCodec.Encode(message));
             Assert.Equal(Structure.Of(message), Structure.Of(read));
         }
@@ -47,7 +47,7 @@ public class RoundTripSpecs
             .ToList();
 
         Assert.Equal(types, RaftCodec.Types.Select(t => t.Type).OrderBy(t => t.FullName, StringComparer.Ordinal));
-        Assert.Equal(types, Samples.Types.OrderBy(t => t.FullName, StringComparer.Ordinal));
+        Assert.Equal(types, RandomValues.Types.OrderBy(t => t.FullName, StringComparer.Ordinal));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public class RoundTripSpecs
     [Fact]
     public void A_snapshot_shares_the_bytes_it_was_read_from_instead_of_copying_its_image()
     {
-        var drawn = new Samples(7).Draw<LedgerSnapshot>() with { Image = new byte[100_000] };
+        var drawn = new RandomValues(7).Draw<LedgerSnapshot>() with { Image = new byte[100_000] };
         var bytes = RaftCodec.Encode(drawn);
 
         var read = (LedgerSnapshot)RaftCodec.Decode("LS", bytes);

@@ -1,8 +1,10 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
-/// <summary>Random values for the fields of <see cref="Samples"/>, with a preference for the extreme ones.</summary>
+/// <summary>
+/// Random values for the fields of <see cref="RandomValues"/>, with a preference for the extreme ones.
+/// </summary>
 internal abstract class SampleParts(int seed)
 {
     protected Random Random { get; } = new(seed);

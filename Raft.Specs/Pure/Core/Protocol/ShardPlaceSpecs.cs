@@ -1,6 +1,6 @@
 using Raft.Actors.Driver;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>The names of shards.</summary>
 public sealed class ShardPlaceSpecs

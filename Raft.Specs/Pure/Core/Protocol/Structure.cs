@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>
 /// A value with all its parts as text. Two values have the same text only if all parts are equal. The equality of

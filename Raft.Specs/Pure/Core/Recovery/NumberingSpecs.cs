@@ -1,8 +1,8 @@
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Offline;
+namespace Raft.Specs.Pure.Core.Recovery;
 
 /// <summary>The position at which a restored history continues.</summary>
 public sealed class NumberingSpecs

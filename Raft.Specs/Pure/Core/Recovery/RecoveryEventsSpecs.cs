@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Offline;
+namespace Raft.Specs.Pure.Core.Recovery;
 
 /// <summary>What the offline tools write to a journal.</summary>
 public sealed class RecoveryEventsSpecs

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Consensus.Given;
+using static Raft.Specs.Pure.Core.Consensus.Given;
 
-namespace Raft.Specs.Pure.Offline;
+namespace Raft.Specs.Pure.Core.Recovery;
 
 /// <summary>
 /// A cluster was restored from a backup, and later again from the same backup. One node was down the second time, and

@@ -1,6 +1,6 @@
 using Raft.Actors.Autopilot;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>
 /// The leader's process was stopped for longer than <c>dead-server</c> (a debugger, a paused container). When it

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>
 /// A simulated Raft group with autopilot. Its members change by the rules of <see cref="Reconfiguration"/>, one step

@@ -2,7 +2,7 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>The data about members on which autopilot bases its decisions.</summary>
 public sealed class AutopilotMembersSpecs

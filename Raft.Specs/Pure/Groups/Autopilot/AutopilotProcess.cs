@@ -1,7 +1,7 @@
 using Raft.Actors.Autopilot;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>A process in an <see cref="AutopilotSimulation"/>, with all its restarts.</summary>
 internal sealed class AutopilotProcess(int number, string zone)

@@ -4,7 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>
 /// Processes that join an Akka.Cluster, leave it, crash and restart, each with an <see cref="AutopilotDriver"/>, in

@@ -3,7 +3,7 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Autopilot;
+namespace Raft.Specs.Pure.Groups.Autopilot;
 
 /// <summary>Nodes join, leave, crash and restart while a majority of the voters always runs.</summary>
 public sealed class AutopilotSimulationSpecs

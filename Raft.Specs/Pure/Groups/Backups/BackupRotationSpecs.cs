@@ -1,7 +1,7 @@
 using Raft.Actors.Backups;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Backups;
+namespace Raft.Specs.Pure.Groups.Backups;
 
 /// <summary>Random folders, with wrong clocks, several histories, and writers that run at the same time.</summary>
 public sealed class BackupRotationSpecs

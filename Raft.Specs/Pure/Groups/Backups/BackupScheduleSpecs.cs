@@ -1,7 +1,7 @@
 using Raft.Actors.Backups;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Backups;
+namespace Raft.Specs.Pure.Groups.Backups;
 
 /// <summary>Three schedules with wrong clocks, through seeded elections, restarts, lost answers and failures.</summary>
 public sealed class BackupScheduleSpecs

@@ -1,6 +1,8 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Bootstrap;
 
 /// <summary>The order to found a group and a set of two shards, on three simulated hosts.</summary>
 public sealed class BootstrapRequestSpecs

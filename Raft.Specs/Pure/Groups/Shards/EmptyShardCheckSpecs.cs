@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 /// <summary>When a shard that a folder lacks may be founded.</summary>
 public sealed class EmptyShardCheckSpecs

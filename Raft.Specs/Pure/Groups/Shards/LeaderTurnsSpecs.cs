@@ -1,7 +1,7 @@
 using Raft.Actors;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 public sealed class LeaderTurnsSpecs
 {

@@ -1,7 +1,7 @@
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Offline;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 /// <summary>A backup up to entry 10 is compared with a shard whose log ends at 25.</summary>
 public sealed class RestoreLossSpecs

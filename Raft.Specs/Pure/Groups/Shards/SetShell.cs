@@ -2,9 +2,11 @@ using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 /// <summary>
 /// Three hosts with the shards of a set, and the commands for them. Each shard is a simulated cluster of its own. What

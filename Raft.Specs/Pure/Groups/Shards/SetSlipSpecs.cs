@@ -1,8 +1,10 @@
 using Raft.Actors.Client;
 using Raft.Actors.Offline;
-using static Raft.Specs.Pure.Operations.SetShell;
+using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
+using static Raft.Specs.Pure.Groups.Shards.SetShell;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 /// <summary>
 /// An operator restores a set of shards, and makes one slip. Afterwards all shards serve with the writes of the backup,

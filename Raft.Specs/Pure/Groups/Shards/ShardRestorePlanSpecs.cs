@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards;
 
 /// <summary>Who takes part in the online restore of a shard, and when it must not begin.</summary>
 public sealed class ShardRestorePlanSpecs

@@ -3,7 +3,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>Faults of a node's data, and the commands with which an operator repairs them.</summary>
 internal sealed class DataRepairs(Site site, Shell shell)

@@ -1,6 +1,6 @@
 using Raft.Actors.Driver;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>
 /// A machine with one address and one data folder. Its node can be started under either of two names.

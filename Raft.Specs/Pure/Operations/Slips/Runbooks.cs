@@ -1,6 +1,6 @@
-using static Raft.Specs.Pure.Operations.Slip;
+using static Raft.Specs.Pure.Operations.Slips.Slip;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>The procedures of runbook.md, upgrade.md and migrate.md, step by step.</summary>
 internal static class Runbooks

@@ -4,7 +4,7 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>
 /// The commands of the runbooks on three simulated machines, each with its slips. They run the product's own rules.

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>The one thing that an operator does wrong in a step of a runbook.</summary>
 internal enum Slip

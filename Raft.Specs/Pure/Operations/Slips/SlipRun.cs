@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 /// <summary>How a run with a slip has ended.</summary>
 internal enum SlipOutcome

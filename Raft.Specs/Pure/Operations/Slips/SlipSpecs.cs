@@ -1,4 +1,4 @@
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Operations.Slips;
 
 [LargeData]
 public sealed class SlipSpecs

@@ -2,7 +2,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Pure.Client;
+namespace Raft.Specs.Pure.Runtime.Client;
 
 /// <summary>The file of a backup.</summary>
 public sealed class BackupSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
-using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Groups.Shards;
 
-namespace Raft.Specs.Pure.Client;
+namespace Raft.Specs.Pure.Runtime.Client;
 
 /// <summary>The file of a set's backup.</summary>
 public sealed class SetBackupSpecs

@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Client;
+namespace Raft.Specs.Pure.Runtime.Client;
 
 /// <summary>What a user sees who prints the answer of a typed client.</summary>
 public sealed class TypedAnswerSpecs

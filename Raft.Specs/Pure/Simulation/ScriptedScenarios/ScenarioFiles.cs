@@ -1,4 +1,4 @@
-namespace Raft.Specs.Simulation.ScriptedScenarios;
+namespace Raft.Specs.Pure.Simulation.ScriptedScenarios;
 
 /// <summary>The scenario files by name.</summary>
 internal static class ScenarioFiles

@@ -4,7 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.ScriptedScenarios;
+namespace Raft.Specs.Pure.Simulation.ScriptedScenarios;
 
 /// <summary>
 /// Runs a scenario file. Each line that is not a comment and not indented is an event. The indented lines after it are

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.ScriptedScenarios;
+namespace Raft.Specs.Pure.Simulation.ScriptedScenarios;
 
 /// <summary>
 /// Each scenario file has the trace of its scenario. After an intended change, <c>RAFT_SCENARIOS=write ./raft test

@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>A command has one budget for all its parts. Over it, the command changes nothing.</summary>
 [LargeData]

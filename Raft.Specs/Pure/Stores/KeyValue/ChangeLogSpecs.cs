@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The history shares its chunks with the images that are being written.</summary>
 public sealed class ChangeLogSpecs

@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>What a transaction loads from the disk stays within what its budget is charged.</summary>
 [LargeData]

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>
 /// A state machine with its disk, used as a node uses it. It takes snapshots, and can crash before and after each

@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>One flipped bit in the header of a row can make all its columns empty, also that of its checksum.</summary>
 public sealed class EmptyRecordSpecs : IDisposable

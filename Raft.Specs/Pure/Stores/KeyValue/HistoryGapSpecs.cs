@@ -1,8 +1,8 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>When a watch may pass changes that the store has dropped by itself.</summary>
 public sealed class HistoryGapSpecs

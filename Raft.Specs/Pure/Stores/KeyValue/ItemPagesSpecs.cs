@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 public sealed class ItemPagesSpecs
 {

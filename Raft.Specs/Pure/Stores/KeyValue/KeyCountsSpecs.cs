@@ -1,6 +1,6 @@
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 public sealed class KeyCountsSpecs
 {

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 public sealed class KeyValueLimitsSpecs
 {

@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 public sealed class KeyValueMachineSpecs : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>
 /// Compares the state machine with a sorted dictionary, in memory and on the disk. An image does not change after it is

@@ -1,7 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>When the leader writes an entry for leases.</summary>
 public sealed class LeaseClockSpecs

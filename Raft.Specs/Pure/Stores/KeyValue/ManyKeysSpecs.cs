@@ -1,9 +1,9 @@
 using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Store;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The indexes of changed and of deleted keys, with enough keys for many pages and gaps.</summary>
 [LargeData]

@@ -2,9 +2,9 @@ using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>
 /// A read of any size is whole, has one revision, and keeps the node only for one small page at a time.

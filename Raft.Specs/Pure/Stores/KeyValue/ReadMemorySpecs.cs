@@ -1,9 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
-using static Raft.Specs.Pure.KeyValue.TestStore;
+using static Raft.Specs.Pure.Stores.KeyValue.TestStore;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The reads in progress of a process share one amount of memory.</summary>
 [LargeData]

@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The image of a store without a history has no revision. A restore must not change it.</summary>
 public sealed class RevisionBeforeTheHistorySpecs : IDisposable

@@ -7,7 +7,7 @@ using Raft.Actors.Storage.State;
 using Raft.Actors.Store;
 using Raft.Actors.Store.Disk;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The files of a store that is too large for its memory.</summary>
 public sealed class StoreDiskSpecs : IDisposable

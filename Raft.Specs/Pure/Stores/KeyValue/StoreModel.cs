@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>
 /// The store in its simplest form: it has a copy of all items for each revision, and runs a transaction on a copy that

@@ -2,7 +2,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>
 /// Random commands give the answers, the revisions and the changes of a simple model, in memory and on the disk. From

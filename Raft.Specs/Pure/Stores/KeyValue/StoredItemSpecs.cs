@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>The log and the store share the memory of a value, and no item keeps a much larger array.</summary>
 public sealed class StoredItemSpecs

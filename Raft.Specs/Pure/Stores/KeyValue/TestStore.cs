@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>A store that gets commands one after the other, in memory or on the disk.</summary>
 internal sealed class TestStore : IDisposable

@@ -2,7 +2,7 @@ using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
 
-namespace Raft.Specs.Pure.KeyValue;
+namespace Raft.Specs.Pure.Stores.KeyValue;
 
 /// <summary>What the random commands of <see cref="StoreModelSpecs"/> do not show, or show only seldom.</summary>
 public sealed class TransactionSpecs : IDisposable

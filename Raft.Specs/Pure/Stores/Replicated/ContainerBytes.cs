@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>Texts and images of containers as bytes.</summary>
 internal static class ContainerBytes

@@ -2,9 +2,9 @@ using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using static Raft.Actors.Replicated.ContainerChange;
 using static Raft.Actors.Replicated.ContainerCommand;
-using static Raft.Specs.Pure.Replicated.ContainerBytes;
+using static Raft.Specs.Pure.Stores.Replicated.ContainerBytes;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>What a watcher of a container gets.</summary>
 public sealed class ContainerChangeSpecs : IAsyncDisposable

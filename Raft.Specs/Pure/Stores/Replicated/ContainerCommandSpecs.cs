@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using static Raft.Actors.Replicated.ContainerCommand;
-using static Raft.Specs.Pure.Replicated.ContainerBytes;
+using static Raft.Specs.Pure.Stores.Replicated.ContainerBytes;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>What each command does to its container, and what is refused.</summary>
 public sealed class ContainerCommandSpecs

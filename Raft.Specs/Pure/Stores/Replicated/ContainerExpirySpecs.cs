@@ -1,9 +1,9 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using static Raft.Actors.Replicated.ContainerCommand;
-using static Raft.Specs.Pure.Replicated.ContainerBytes;
+using static Raft.Specs.Pure.Stores.Replicated.ContainerBytes;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>Entries with a time to live. Only the clock of the commands decides when they expire.</summary>
 public sealed class ContainerExpirySpecs

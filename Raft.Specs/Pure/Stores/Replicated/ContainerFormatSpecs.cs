@@ -2,7 +2,7 @@ using System.Reflection;
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>The bytes of containers in logs and snapshots. Each later version must read them.</summary>
 public sealed class ContainerFormatSpecs

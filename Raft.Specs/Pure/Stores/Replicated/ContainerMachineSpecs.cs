@@ -1,8 +1,8 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
-using static Raft.Specs.Pure.Replicated.ContainerBytes;
+using static Raft.Specs.Pure.Stores.Replicated.ContainerBytes;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>The state machine of the containers: its snapshots, the time of its locks, and invalid commands.</summary>
 public sealed class ContainerMachineSpecs

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>
 /// Locks that are renewed, in virtual time. The cluster keeps a lock for ten seconds, its holder uses it for nine, and

@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
 
-namespace Raft.Specs.Pure.Replicated;
+namespace Raft.Specs.Pure.Stores.Replicated;
 
 /// <summary>
 /// A state machine with locks, and a process that holds them, in virtual time. The spec decides whether the "cluster"

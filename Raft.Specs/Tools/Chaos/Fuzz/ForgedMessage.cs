@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Serialization;
 using Raft.Actors.Protocol.Serialization;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Any bytes with any manifest. They reach the serializer of Raft at the other node.</summary>
 internal sealed record ForgedMessage(string Manifest, byte[] Bytes)
@@ -10,8 +10,8 @@ internal sealed record ForgedMessage(string Manifest, byte[] Bytes)
     /// <summary>The configuration of an actor system that can send them.</summary>
     public const string Config = """
         akka.actor {
-          serializers.forged = "Raft.Specs.Chaos.Fuzz.ForgedSerializer, Raft.Specs.Tools"
-          serialization-bindings { "Raft.Specs.Chaos.Fuzz.ForgedMessage, Raft.Specs.Tools" = forged }
+          serializers.forged = "Raft.Specs.Tools.Chaos.Fuzz.ForgedSerializer, Raft.Specs.Tools"
+          serialization-bindings { "Raft.Specs.Tools.Chaos.Fuzz.ForgedMessage, Raft.Specs.Tools" = forged }
         }
         """;
 }

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>
 /// Three real processes with tokens and a secret. They have no TLS, because it would hide them. Another node without

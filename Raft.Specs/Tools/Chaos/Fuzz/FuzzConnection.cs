@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Sends data on one connection and returns the result.</summary>
 internal static class FuzzConnection

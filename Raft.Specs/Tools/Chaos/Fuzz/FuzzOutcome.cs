@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>The result of one request.</summary>
 /// <param name="Kind">The kind of the request.</param>

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>The options of a fuzz run.</summary>
 /// <param name="Requests">The number of requests, connections and datagrams.</param>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>The random numbers for one request. The same seed and number give the same request.</summary>
 internal sealed class FuzzRandom(int seed, int number) : Random(HashCode.Combine(seed, number))

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>The results of a fuzz run, and the state of the cluster after it.</summary>
 /// <param name="Plan">The options.</param>

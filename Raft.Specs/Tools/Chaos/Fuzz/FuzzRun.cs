@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Sends the requests to the nodes and checks the nodes.</summary>
 internal sealed class FuzzRun(FuzzPlan plan) : IDisposable

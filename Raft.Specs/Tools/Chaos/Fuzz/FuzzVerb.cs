@@ -1,8 +1,8 @@
 using Raft.Host.Output;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Verbs;
 using Spectre.Console;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>
 /// <c>./raft fuzz</c>: sends malformed, large, slow and unauthorised input to three real nodes, and checks them.

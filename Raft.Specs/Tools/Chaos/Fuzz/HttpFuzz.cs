@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Valid HTTP requests with invalid parameters, headers, tokens and bodies.</summary>
 internal sealed class HttpFuzz : IDisposable

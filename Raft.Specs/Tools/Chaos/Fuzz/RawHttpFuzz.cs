@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>HTTP that no client library would send.</summary>
 internal sealed partial class RawHttpFuzz(FuzzCluster cluster)

@@ -4,10 +4,9 @@ using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
 using Akka.Remote;
-using Raft.Specs.Host;
-using Raft.Specs.Library.AkkaFacts;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>
 /// What an actor system sends to another one, recorded on a connection between two systems of this process. It can be

@@ -5,10 +5,10 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
-using Raft.Specs.Library.AkkaFacts;
-using Raft.Specs.Pure.Protocol;
+using Raft.Specs.Pure.Core.Protocol;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>
 /// Data for the port of Akka.Remote. Another actor system sends messages with a wrong manifest, with a wrong tag or of
@@ -168,7 +168,7 @@ internal sealed class RemotingFuzz : IAsyncDisposable
 
     private static object Draw<T>(FuzzRandom random)
     {
-        var types = Samples.Types.Where(type => type.IsAssignableTo(typeof(T))).ToList();
-        return new Samples(random.Next()).Draw(types[random.Next(types.Count)]);
+        var types = RandomValues.Types.Where(type => type.IsAssignableTo(typeof(T))).ToList();
+        return new RandomValues(random.Next()).Draw(types[random.Next(types.Count)]);
     }
 }

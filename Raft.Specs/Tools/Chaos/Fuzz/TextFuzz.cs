@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Requests for the port of the text protocol, valid and invalid.</summary>
 internal sealed class TextFuzz(FuzzCluster cluster)

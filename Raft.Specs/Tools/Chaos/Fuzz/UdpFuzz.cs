@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>Datagrams for the port of the controller: JSON without a meaning, and other bytes.</summary>
 internal sealed class UdpFuzz(FuzzCluster cluster) : IDisposable

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Specs.Chaos.Fuzz;
+namespace Raft.Specs.Tools.Chaos.Fuzz;
 
 /// <summary>The valid client. It writes during the whole run.</summary>
 internal sealed class ValidClient(FuzzCluster cluster) : IDisposable

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>The parts of the operator of one cluster.</summary>
 internal sealed record OperatorParts(

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>What a cluster of an <see cref="OperatorRun"/> has. Its seed draws a subset.</summary>
 [Flags]

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>What an operator writes into the settings of one machine.</summary>
 /// <param name="Machine">The number of the machine.</param>

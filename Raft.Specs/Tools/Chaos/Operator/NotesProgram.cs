@@ -13,7 +13,7 @@ using Raft.Actors.Machines;
 using Raft.Persistence;
 using Raft.Specs.Released;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>
 /// A user's web application with a node of a machine or of the journal. Its only code for operators is

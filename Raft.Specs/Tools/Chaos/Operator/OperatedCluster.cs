@@ -2,9 +2,9 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Raft.Host.Api;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>What a process responds. The status is 0 if it does not.</summary>
 internal sealed record Response(int Status, string Text)
@@ -65,21 +65,21 @@ internal sealed class OperatedCluster(OperatedNodes nodes, CancellationToken sto
     }, evidence);
 
     /// <summary>Runs <c>raft</c> once, with the addresses of the running members.</summary>
-    public Task<Cli> Try(params string[] words)
+    public Task<CliRun> Try(params string[] words)
     {
         var addresses = Members.Intersect(nodes.Started)
             .Select(one => new Uri(nodes.AddressOf(one), nodes.Program.AdminPath));
-        return Cli.Run(
+        return CliRun.Run(
             [.. words, "--nodes", string.Join(',', addresses), .. nodes.Program.OnlineOptions(), "--timeout", "20s"]);
     }
 
     /// <summary>Runs a command until it succeeds: an election or another change of the members can refuse it.</summary>
-    public Task<Cli> Command(params string[] words) => Command(words, refusal: null);
+    public Task<CliRun> Command(params string[] words) => Command(words, refusal: null);
 
     /// <summary>The same, but a failure whose text matches a pattern is final.</summary>
-    public async Task<Cli> Command(string[] words, string? refusal)
+    public async Task<CliRun> Command(string[] words, string? refusal)
     {
-        var (last, wasUnknown) = (default(Cli)!, false);
+        var (last, wasUnknown) = (default(CliRun)!, false);
         await Until($"raft {string.Join(' ', words)} succeeds", async () =>
         {
             last = await Try(words);

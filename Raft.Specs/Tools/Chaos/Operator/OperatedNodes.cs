@@ -1,8 +1,7 @@
 using System.Text;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>The machines of an operator. Each has its own file, volume, addresses and process.</summary>
 /// <param name="use">What they run.</param>

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Raft.Specs.Processes;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>The three things that an operator can have in a cluster.</summary>
 internal enum ClusterUse

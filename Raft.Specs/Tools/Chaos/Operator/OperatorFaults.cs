@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Raft.Host.Api;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>What breaks over the years, and what the manual tells the operator to do about it.</summary>
 internal sealed class OperatorFaults(
@@ -102,7 +102,7 @@ internal sealed class OperatorFaults(
             return false;
         await load.AssertOwedOn(node);
         await Nodes.Kill(node);
-        var skipped = await Cli.Run(Nodes.Offline(cluster.Settings(node), "recover", "--skip", $"{index}"));
+        var skipped = await CliRun.Run(Nodes.Offline(cluster.Settings(node), "recover", "--skip", $"{index}"));
         if (!skipped.Error.Contains("it is in a snapshot", StringComparison.Ordinal))
             Assert.True(skipped.Code == ExitCode.Done, skipped.Error);
         await cluster.Start(node);

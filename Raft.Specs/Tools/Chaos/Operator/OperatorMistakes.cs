@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>Ordinary mistakes. The operator sees the result of each one, and corrects it as the manual says.</summary>
 internal sealed class OperatorMistakes(

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>One cluster of an <see cref="OperatorRun"/>, and what happens to it.</summary>
 /// <param name="Use">What it runs.</param>

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Raft.Specs.Released;
+using Raft.Specs.Tools.Released;
 using Xunit.Sdk;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>
 /// An operator works on real processes under load, and makes mistakes. For every use, the only tools are the command

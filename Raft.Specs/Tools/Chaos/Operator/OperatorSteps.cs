@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>The planned work of an operator who follows the manual.</summary>
 internal sealed class OperatorSteps(
@@ -76,7 +76,7 @@ internal sealed class OperatorSteps(
     {
         var backup = new SavedBackup(Path.Combine(Nodes.Folder, $"{_backups.Count}.raft"), load.Owed());
         await cluster.Command("backup", backup.File);
-        var verified = await Cli.Run("verify", backup.File);
+        var verified = await CliRun.Run("verify", backup.File);
         Assert.True(verified.Code == 0, verified.Error);
         _backups.Add(backup);
         // So a restore loses writes, whose positions it must not hand out again.

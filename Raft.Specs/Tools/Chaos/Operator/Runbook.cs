@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>A procedure of the manual, as steps that a <see cref="Slip"/> can change.</summary>
 /// <param name="Steps">The steps in order. After any slip, following all of them again puts the cluster right.</param>

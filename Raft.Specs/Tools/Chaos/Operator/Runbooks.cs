@@ -1,8 +1,7 @@
 using Raft.Host.Api;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>A backup, and the writes that were acknowledged before it.</summary>
 internal sealed record SavedBackup(string File, Dictionary<string, string> Owed);
@@ -93,7 +92,7 @@ internal sealed class Runbooks(OperatedCluster cluster, OperatorLoad load)
         return Task.CompletedTask;
     });
 
-    private static string Check(Cli command, StepInput input)
+    private static string Check(CliRun command, StepInput input)
     {
         if (command.Code != ExitCode.Done)
             throw new StepFailedException($"the command has failed with {command.Code}: {command.Error}");
@@ -132,13 +131,13 @@ internal sealed class Runbooks(OperatedCluster cluster, OperatorLoad load)
     {
         var line = Nodes.Offline(input.Node, words);
         if (input is { Date: null, IsInterrupted: false })
-            return Check(await Cli.Run(line), input);
+            return Check(await CliRun.Run(line), input);
         // The runtime's own waits would not survive a false monotonic clock.
         string[] clock = ["env", "FAKETIME_FORCE_MONOTONIC_FIX=0", "faketime", "-m", "--exclude-monotonic"];
         await using var process = HostProcess.StartAfter(input.Date is null ? [] : [.. clock, input.Date], line);
         if (input.IsInterrupted && await Interrupt(process, Nodes.Program.DataOf(input.Node)))
             return "";
-        return Check(new Cli(await process.Exit(Wait.Limit), process.Output, process.Error), input);
+        return Check(new CliRun(await process.Exit(Wait.Limit), process.Output, process.Error), input);
     }
 
     /// <summary>

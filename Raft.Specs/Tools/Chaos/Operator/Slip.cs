@@ -1,6 +1,6 @@
-using static Raft.Specs.Chaos.Operator.Runbooks;
+using static Raft.Specs.Tools.Chaos.Operator.Runbooks;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>The runbooks in which an operator slips.</summary>
 internal enum SlipBook

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Tidy;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Operator;
+namespace Raft.Specs.Tools.Chaos.Operator;
 
 /// <summary>
 /// Follows a runbook with one slip. Either all acknowledged writes that the runbook promises can then be read, or a

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>Where a scenario runs: its disks, their recording, and the writes that its clients have sent.</summary>
 internal sealed class Bench : IAsyncDisposable

@@ -1,6 +1,6 @@
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>
 /// The scenarios of commands. Each command first runs with a fault in each of its syncs and writes in turn, and must
@@ -58,7 +58,7 @@ internal static class CommandScenarios
         {
             var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.raft") : [];
             foreach (var file in files)
-                Expect(await Cli.Run("verify", file));
+                Expect(await CliRun.Run("verify", file));
             // The names are times.
             if (done.FindLast(one => one.Position <= position).File is { } last
                 && !files.Any(file => string.CompareOrdinal(file, last) >= 0))
@@ -73,7 +73,7 @@ internal static class CommandScenarios
         var empty = FileTree.Read(bench.Root);
         await source.Start();
         await source.Load(90, NodeScenarios.Mixed);
-        Expect(await Cli.Run(["backup", backup, .. source.Urls]));
+        Expect(await CliRun.Run(["backup", backup, .. source.Urls]));
         bench.Replace(empty, (await bench.End()).Changes.Count);
         // Otherwise the empty nodes found a cluster of their own whenever the restored one is slow to start.
         var cluster = NodeScenarios.StoreOnDisk(bench, nodes, "founders=none");
@@ -89,12 +89,12 @@ internal static class CommandScenarios
             await cluster.Check(position);
         };
 
-        Task<Cli> Run() => Cli.Run(
+        Task<CliRun> Run() => CliRun.Run(
             "restore", backup, "--config", StoreNode.ConfigOf(cluster.PlaceOf(1)), "--data", cluster.PlaceOf(1).Data);
     }
 
     /// <summary>A failed restore leaves empty databases. The next one must not mind them.</summary>
-    private static async Task RestoreWithFaults(Bench bench, Func<Task<Cli>> restore)
+    private static async Task RestoreWithFaults(Bench bench, Func<Task<CliRun>> restore)
     {
         (DiskFault, string)[] faults =
             [(DiskFault.Full, ""), (DiskFault.Write, "/image-"), (DiskFault.Sync, "/image-"), (DiskFault.Sync, "-wal")];
@@ -109,7 +109,7 @@ internal static class CommandScenarios
         Expect(await restore());
     }
 
-    private static bool IsRestored(Cli restore) => restore.Error.Contains("is not empty", StringComparison.Ordinal);
+    private static bool IsRestored(CliRun restore) => restore.Error.Contains("is not empty", StringComparison.Ordinal);
 
     /// <summary>Runs a command on copies of a disk with each fault, and then on the disk without one.</summary>
     private static async Task WithEachFault(Bench bench, string disk, Func<string, string[]> command)
@@ -122,7 +122,7 @@ internal static class CommandScenarios
                 before.WriteTo(copy);
                 var recorder = new Recorder(copy);
                 recorder.Fail(fault, "", spared, count: 1);
-                var run = await Cli.Run(command(copy));
+                var run = await CliRun.Run(command(copy));
                 hasStruck = recorder.Mend();
                 var (changes, after) = (recorder.Stop(), FileTree.Read(copy));
                 var durable = new Recording(before, changes, 0).DiskAt(changes.Count)
@@ -135,10 +135,10 @@ internal static class CommandScenarios
             }
         }
 
-        Expect(await Cli.Run(command(bench.Root + disk)));
+        Expect(await CliRun.Run(command(bench.Root + disk)));
     }
 
-    private static void Expect(Cli run)
+    private static void Expect(CliRun run)
     {
         if (run.Code != 0)
             throw new BrokenPromiseException($"a command has ended with {run.Code}: {run.Error}");

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>Paths below a root, such as <c>/disk-1/data</c>, with their content. A folder has null.</summary>
 internal sealed class FileTree() : SortedDictionary<string, byte[]?>(StringComparer.Ordinal)

@@ -11,7 +11,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Persistence;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>A .NET host that embeds the library.</summary>
 internal abstract class HostedNode : PoweredNode

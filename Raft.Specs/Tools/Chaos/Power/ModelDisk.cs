@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>
 /// Replays recorded changes, and builds what a power failure can leave of them. It promises only what POSIX does: the

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>What a power failure does to the changes that were not synced.</summary>
 internal enum Outage

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>
 /// The positions in a recording at which the power fails. Random ones miss narrow windows. So the changes are sorted

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>Checks the files on a bench, which are those after a power failure at a position.</summary>
 internal delegate Task StateCheck(int position);

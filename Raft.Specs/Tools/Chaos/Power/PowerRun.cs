@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Raft.Specs.Processes.Shipped;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>
 /// Simulated power failures. <c>kill -9</c> keeps the page cache, so it cannot show a missing fsync. Here a scenario is
@@ -43,7 +43,7 @@ internal sealed record PowerRun(int States, int Seed, string Only = "", bool Ign
         using var tools = TempFolder.Create("recorder");
         var recorder = Path.Combine(tools, "recorder.so");
         await Tool.Run(
-            Tidy.Repository.Root, "cc", "-O", "-shared", "-fPIC", "-U_FORTIFY_SOURCE", "-o", recorder,
+            Repository.Root, "cc", "-O", "-shared", "-fPIC", "-U_FORTIFY_SOURCE", "-o", recorder,
             "Raft.Specs/Tools/Chaos/Power/recorder.c");
         var (each, worst) = ((States + Chosen.Count - 1) / Chosen.Count, 0);
         var rounds = Enumerable.Range(0, each).Chunk(MostStatesOfRecording).Select(states => states.Length);

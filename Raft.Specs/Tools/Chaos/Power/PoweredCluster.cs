@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>A state after a power failure, or a command with a failing disk, has broken a promise.</summary>
 internal sealed class BrokenPromiseException(string problem) : Exception(problem);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>The place of a node in its cluster.</summary>
 /// <param name="Number">From 1.</param>
@@ -27,7 +28,7 @@ internal sealed record NodePlace(int Number, string Disk, int[] PeerPorts, strin
     ];
 
     /// <summary>Whether nothing of a stopped node is left that could write into the next state.</summary>
-    public bool IsAtRest => Host.FreePort.IsFree(PeerPorts[Number - 1]) && !OpenFiles.Any();
+    public bool IsAtRest => FreePort.IsFree(PeerPorts[Number - 1]) && !OpenFiles.Any();
 
     public IEnumerable<string> OpenFiles => Directory.GetFiles("/proc/self/fd")
         .Select(file => new FileInfo(file).LinkTarget ?? "")

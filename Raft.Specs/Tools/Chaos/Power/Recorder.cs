@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Raft.Actors.Storage;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 internal enum ChangeKind { Open, Write, Resize, Sync, FailedSync, Folder, Delete, Rename, Link }
 

@@ -6,9 +6,9 @@ using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Course;
 using Raft.Host.Nodes;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>What <c>raft node</c> runs, with its HTTP API.</summary>
 internal sealed class StoreNode : PoweredNode

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Chaos.Power;
+namespace Raft.Specs.Tools.Chaos.Power;
 
 /// <summary>
 /// The writes of a scenario, with the positions of the recording at which each was sent and acknowledged. A key has one

@@ -1,7 +1,7 @@
 using Raft.Host.Configuration;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure journal</c>: the same persistent actors by turns on three nodes, and on Akka.Persistence.Sql with

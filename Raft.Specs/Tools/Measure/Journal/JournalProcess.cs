@@ -11,9 +11,9 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Raft.Actors.Protocol;
 using Raft.Persistence;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// A process with persistent actors, on whichever journal its settings name. It answers each line of its input with a

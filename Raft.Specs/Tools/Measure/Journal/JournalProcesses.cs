@@ -1,8 +1,7 @@
 using System.Globalization;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Some <see cref="JournalProcess"/> with one journal.</summary>
 internal sealed class JournalProcesses : IAsyncDisposable

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure large-journal</c>: three nodes with a limited heap get small events with a tag. Then a follower

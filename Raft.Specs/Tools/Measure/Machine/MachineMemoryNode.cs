@@ -4,7 +4,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Configuration;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>A process of <see cref="MachineMemoryRun"/>. It carries out each line of its input.</summary>
 internal sealed class MachineMemoryNode(RaftGroup group, int items, int itemBytes)

@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure machine-memory</c>: three processes with a hard heap limit take a <c>RaftMachine</c> through all

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure seek</c>: the median time of a page from a small and a large collection, with reading and

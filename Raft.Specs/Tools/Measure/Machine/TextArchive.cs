@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>The machine of <see cref="MachineMemoryRun"/>: texts in a map with an index.</summary>
 internal class TextArchive : RaftMachine<RaftMap<long, TextArchive.Item>>

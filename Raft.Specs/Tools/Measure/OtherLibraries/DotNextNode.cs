@@ -7,7 +7,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
-namespace Raft.Specs.Measure.OtherLibraries;
+namespace Raft.Specs.Tools.Measure.OtherLibraries;
 
 /// <summary>A node of dotNext over TCP. Its log flushes each entry.</summary>
 internal sealed class DotNextNode(RaftCluster cluster) : ICalledNode

@@ -9,7 +9,7 @@ using Kommander.WAL;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Raft.Specs.Measure.OtherLibraries;
+namespace Raft.Specs.Tools.Measure.OtherLibraries;
 
 /// <summary>
 /// A node of Kommander over gRPC, with synced writes to RocksDB. The writes that wait for a partition become one

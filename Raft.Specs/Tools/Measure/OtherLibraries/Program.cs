@@ -1,5 +1,5 @@
 using System.Globalization;
-using Raft.Specs.Measure.OtherLibraries;
+using Raft.Specs.Tools.Measure.OtherLibraries;
 
 // The arguments are the library, the node's folder, its port, the ports of all nodes, and the number of groups.
 var (own, ports) = (Number(args[2]), args[3].Split(',').Select(Number).ToArray());

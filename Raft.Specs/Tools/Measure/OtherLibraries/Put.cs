@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Raft.Specs.Measure.OtherLibraries;
+namespace Raft.Specs.Tools.Measure.OtherLibraries;
 
 /// <summary>The command of the typed loads, as in <c>GroupsMember</c>.</summary>
 internal sealed record Put(string Key, string Value)

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Clients that raise the version of one key after another, and remember what was acknowledged when.</summary>
 internal sealed class CheckingWriters(PlacedProcesses hosts, int keys) : IAsyncDisposable

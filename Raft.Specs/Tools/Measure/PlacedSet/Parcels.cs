@@ -1,6 +1,6 @@
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// The machine of <see cref="PlacedSetLife"/>: for each key some random bytes, and a version that grows.

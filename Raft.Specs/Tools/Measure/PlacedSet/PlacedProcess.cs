@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// One host of <see cref="PlacedProcesses"/>: a web application with Akka.Cluster's usual split-brain resolver. It ends

@@ -2,11 +2,10 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.AspNetCore;
-using Raft.Specs.Chaos;
-using Raft.Specs.Host;
-using Raft.Specs.Processes;
+using Raft.Specs.Tools.Chaos;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>Six <see cref="PlacedProcess"/>, h1 to h6, in three zones. Their network can be cut.</summary>
 internal sealed class PlacedProcesses : IAsyncDisposable
@@ -97,8 +96,8 @@ internal sealed class PlacedProcesses : IAsyncDisposable
     public void Heal() => _network.Heal();
 
     /// <summary>Runs the raft command against a host.</summary>
-    public Task<Cli> Raft(int host, params string[] arguments) =>
-        Cli.RunPatiently([.. arguments, "--nodes", $"{UrlOf(host)}/raft"]);
+    public Task<CliRun> Raft(int host, params string[] arguments) =>
+        CliRun.RunPatiently([.. arguments, "--nodes", $"{UrlOf(host)}/raft"]);
 
     /// <summary>What a host knows of the placement, or null if it does not say.</summary>
     public async Task<PlacementBody?> Placement(int host)

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using Raft.AspNetCore;
-using Raft.Specs.Host;
-using static Raft.Specs.Measure.MeasureVerb;
+using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Tools.Measure.MeasureVerb;
 
-namespace Raft.Specs.Measure;
+namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure placement</c>: three hosts of a placed set grow to six under load. With faults, a zone is then cut
@@ -134,7 +134,7 @@ internal sealed class PlacedSetLife(int stateMiB, bool hasFaults)
         {
             Directory.Delete(_hosts.FolderOf(host), recursive: true);
             var part = Enumerable.Range(1, PlacedProcess.Shards).Where(shard => shard % All.Length == host - 1);
-            var done = await Cli.Run(
+            var done = await CliRun.Run(
                 "restore", backup!, "--config", _hosts.Configure(host), "--group", PlacedProcess.Set,
                 "--shards", string.Join(',', part));
             if (done.Code != 0)

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Raft.Host.Configuration;
-using Raft.Specs.Verbs;
+using Raft.Specs.Tools.Verbs;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.Tools.Simulation.Linearizability;
 
 /// <summary><c>check-history FILE [--html OUT]</c>: checks whether a recorded history is linearizable.</summary>
 internal static class CheckHistory

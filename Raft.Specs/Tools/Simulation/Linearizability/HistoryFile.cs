@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.Tools.Simulation.Linearizability;
 
 /// <summary>The outcome of an operation for its client.</summary>
 internal enum Outcome

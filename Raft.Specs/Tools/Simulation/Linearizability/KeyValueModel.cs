@@ -1,6 +1,6 @@
 using Raft.Testing.Linearizability;
 
-namespace Raft.Specs.Simulation.Linearizability;
+namespace Raft.Specs.Tools.Simulation.Linearizability;
 
 /// <summary>
 /// An operation of the key-value store with its answer. An index is the log position in the answer, or null if it is

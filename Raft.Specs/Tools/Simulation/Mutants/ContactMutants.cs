@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
-using Raft.Specs.Pure.Consensus;
+using Raft.Specs.Pure.Core.Consensus;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the rules for slow links, and for links that work in one direction.</summary>
 internal static class ContactMutants

@@ -1,9 +1,10 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
-using Raft.Specs.Pure.Driver;
-using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Core.Driver;
+using Raft.Specs.Pure.Groups.Shards;
+using Raft.Specs.Pure.Groups.Shards.Restore;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the rules for shards, and for the deletion of a replica.</summary>
 internal static class GroupsMutants

@@ -2,7 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs that let two histories mix, or that split one.</summary>
 internal static class HistoryMutants

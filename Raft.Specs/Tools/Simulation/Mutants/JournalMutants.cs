@@ -1,7 +1,7 @@
 using Raft.Persistence.Machine;
-using Raft.Specs.Pure.Journal;
+using Raft.Specs.Pure.Persistence;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the state machine of the journal for Akka.Persistence.</summary>
 internal static class JournalMutants

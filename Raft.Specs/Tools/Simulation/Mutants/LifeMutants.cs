@@ -4,10 +4,12 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using Raft.Specs.Pure.Consensus;
+using Raft.Specs.Pure.Core.Consensus;
+using Raft.Specs.Pure.Groups.Bootstrap;
 using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Operations.Slips;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the founding of a cluster, in changes of its members, and in restores.</summary>
 internal static class LifeMutants

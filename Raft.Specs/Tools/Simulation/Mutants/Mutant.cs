@@ -1,4 +1,4 @@
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>A deliberate bug: one place in the source, and the code that replaces it.</summary>
 /// <param name="Name">The bug, in a few words.</param>

@@ -1,8 +1,8 @@
 using Raft.Specs.Pure.Operations;
-using Raft.Specs.Simulation.ScriptedScenarios;
+using Raft.Specs.Pure.Simulation.ScriptedScenarios;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Runs a core that was compiled separately. The parameters have types that all assemblies share.</summary>
 public static class MutantEntry

@@ -2,10 +2,10 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Replicated;
-using Raft.Specs.Pure.Consensus;
-using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Core.Consensus;
+using Raft.Specs.Pure.Core.Driver;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the containers and their locks, in autopilot, and in parts that have specs of their own.</summary>
 internal static partial class MutantList

@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
-using Raft.Specs.Pure.Consensus;
-using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Core.Consensus;
+using Raft.Specs.Pure.Core.Driver;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Mutants of the driver: the order of a turn, snapshots, clients and their calls.</summary>
 internal static partial class MutantList

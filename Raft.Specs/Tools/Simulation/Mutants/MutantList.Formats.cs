@@ -6,11 +6,11 @@ using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Store;
-using Raft.Specs.Pure.Consensus;
-using Raft.Specs.Pure.Driver;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Core.Consensus;
+using Raft.Specs.Pure.Core.Driver;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in what is stored and sent: the codecs, the key-value machine, and the offline tools.</summary>
 internal static partial class MutantList

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
-using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Core.Driver;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs of leaders, their leases and their load. Few seeds find them, and each has its own spec.</summary>
 internal static partial class MutantList

@@ -1,9 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
-using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Core.Driver;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Mutants that need a slow link, a damaged image or a lost disk, which only specs set up.</summary>
 internal static partial class MutantList

@@ -1,9 +1,9 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Store;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the history, the transactions and the leases of the key-value store.</summary>
 internal static partial class MutantList

@@ -1,7 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Core.Consensus;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>All mutants. If a rule of the core has no mutant, no spec may notice a fault in it.</summary>
 internal static partial class MutantList
@@ -241,7 +242,7 @@ internal static partial class MutantList
             "(_ticket, _isAsked) = (0, false);", "hashicorp#696"),
         new("appends while an image takes the log's place", nameof(SnapshotReceiver),
             "        IsInstalling = true;\n",
-            "", "openraft#2116") { IsForSpecs = true, Spec = nameof(Pure.Consensus.SnapshotSpecs) },
+            "", "openraft#2116") { IsForSpecs = true, Spec = nameof(SnapshotSpecs) },
         new("reads by a lease without having one", nameof(Leader),
             "now - _leases.MajorityAt < Settings.ElectionTimeoutMin * (1 - Settings.MaxClockDrift);",
             "now > TimeSpan.Zero;") { Seed = 28 },

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>
 /// Puts many mutants into one source. The body of a changed member gets a branch for each of its mutants and one for

@@ -2,10 +2,10 @@ using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Text;
-using Raft.Specs.Simulation.ScriptedScenarios;
-using Raft.Specs.Verbs;
+using Raft.Specs.Pure.Simulation.ScriptedScenarios;
+using Raft.Specs.Tools.Verbs;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>
 /// Compiles the library, the simulation and the specs without actors in memory, with mutants, and runs the proofs
@@ -192,7 +192,7 @@ internal sealed class MutantRunner
     /// <summary>A compiled core, and the number of the mutant that runs, or null if the core has only one.</summary>
     private sealed class CompiledCore(Assembly assembly, int? mutant)
     {
-        private const string EntryType = "Raft.Specs.Simulation.Mutants.MutantEntry";
+        private const string EntryType = "Raft.Specs.Tools.Simulation.Mutants.MutantEntry";
 
         private readonly Action<int>? _set = mutant is null
             ? null

@@ -1,8 +1,8 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
-using Raft.Specs.Pure.Operations;
+using Raft.Specs.Pure.Groups.Shards.Placement;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the rules of placement.</summary>
 internal static class PlacementMutants

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Xunit.Sdk;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>
 /// The specs that are compiled together with the mutants, because they need no actors and no real time. They run here
@@ -17,8 +17,9 @@ internal static class PureSpecs
         // A mutant is found in each run or in none.
         SpecRun.IsWhole = false;
         var types = typeof(PureSpecs).Assembly.GetTypes();
+        var folders = first.Split('/').SkipWhile(folder => folder == "Raft.Actors").ToArray();
         var areas = types.Where(type => type.Name == first).Select(type => type.Namespace)
-            .Concat(first.Split('/').Select(folder => $"Raft.Specs.Pure.{folder}")).ToHashSet();
+            .Concat(folders.Select((_, depth) => $"Raft.Specs.Pure.{string.Join('.', folders[..depth])}")).ToHashSet();
         return (from type in types
                 orderby type.Name == first descending, areas.Contains(type.Namespace) descending,
                     type.IsDefined(typeof(LargeDataAttribute))

@@ -1,7 +1,7 @@
 using Raft.Actors.Driver;
-using Raft.Specs.Pure.Driver;
+using Raft.Specs.Pure.Core.Driver;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs that let a release change the past in silence, or that raise a false alarm.</summary>
 internal static class ReplayMutants

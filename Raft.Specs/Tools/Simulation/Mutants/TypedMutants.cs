@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
-using Raft.Specs.Pure.Consensus;
+using Raft.Specs.Pure.Core.Consensus;
 using Raft.Specs.Pure.Typed;
 
-namespace Raft.Specs.Simulation.Mutants;
+namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Bugs in the failures, timers and effects of a <see cref="RaftMachine{TState}"/>.</summary>
 internal static class TypedMutants

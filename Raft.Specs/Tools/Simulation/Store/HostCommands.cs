@@ -4,9 +4,9 @@ using Raft.Actors.Replicated;
 using Raft.Actors.Store;
 using Raft.Host.Security;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.Tools.Simulation.Store;
 
 /// <summary>Random commands for the state machine of the program: for keys, leases, users, quotas and locks.</summary>
 /// <param name="random">The source of all choices.</param>

@@ -5,10 +5,10 @@ using Raft.Actors.Store;
 using Raft.Host.Store;
 using Raft.Host.Store.Watches;
 using Raft.Host.Users;
-using Raft.Specs.Pure.KeyValue;
+using Raft.Specs.Pure.Stores.KeyValue;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.Tools.Simulation.Store;
 
 /// <summary>
 /// The state machine of the program in one run of the simulation. Each node has it on real files, with other settings

@@ -3,7 +3,7 @@ using Raft.Actors.Store;
 using Raft.Host.Store.Watches;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.Tools.Simulation.Store;
 
 /// <summary>
 /// Clients of the watch engines of all nodes. They read at random times, and continue on other nodes, which may be

@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Replicated;
 using Raft.Host.Users;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.Tools.Simulation.Store;
 
 /// <summary>What has happened in some runs. A limit that no run reaches is not tested.</summary>
 internal sealed class StoreCoverage

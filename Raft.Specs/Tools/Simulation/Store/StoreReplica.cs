@@ -4,7 +4,7 @@ using Raft.Host.Store.Watches;
 using Raft.Host.Users;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Simulation.Store;
+namespace Raft.Specs.Tools.Simulation.Store;
 
 /// <summary>The state machine of the program in one life of a node, with its watches.</summary>
 internal sealed class StoreReplica(

@@ -1,7 +1,7 @@
 using Raft.AspNetCore;
 using Raft.Host.Cli;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>How long <c>raft remove</c> waits for a drain.</summary>
 public sealed class DrainProgressSpecs

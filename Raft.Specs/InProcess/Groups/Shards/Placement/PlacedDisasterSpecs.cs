@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
-using Raft.Specs.Host;
+using Raft.Specs.Tools.Fixtures;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>The commands for a placed set that has lost data, on real hosts. No host has all shards.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -96,7 +96,7 @@ public sealed class PlacedDisasterSpecs
         await bank.Start(3);
 
         await Wait.Until("there is a backup", () => folder.GetFiles("*.raft").Length > 0);
-        Assert.Contains("4 shards", (await Cli.Run("verify", folder.GetFiles("*.raft")[0].FullName)).Output);
+        Assert.Contains("4 shards", (await CliRun.Run("verify", folder.GetFiles("*.raft")[0].FullName)).Output);
     }
 
     [Fact]

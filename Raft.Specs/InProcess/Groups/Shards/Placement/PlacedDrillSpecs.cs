@@ -1,4 +1,4 @@
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>What <c>--alone</c> stores in the folder of a placed host, and what the next start makes of it.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -10,10 +10,11 @@ using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Placement;
-using Raft.Specs.Host;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.Tools.Fixtures;
 using Shop;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>Web applications n0, n1 and so on in one Akka.Cluster, with the placed set <c>bank</c>.</summary>
 internal sealed class PlacedHosts : IAsyncDisposable
@@ -140,21 +141,21 @@ internal sealed class PlacedHosts : IAsyncDisposable
     public IRaftClient<Bank> BankOf(int host) => Shop[host].GetRequiredService<IRaftClient<Bank>>();
 
     /// <summary>Runs the raft command against the first running host.</summary>
-    public Task<Cli> Raft(params string[] arguments) =>
-        Cli.RunPatiently([.. arguments, "--nodes", Shop.Root(_running.Min), "--token", "admin"]);
+    public Task<CliRun> Raft(params string[] arguments) =>
+        CliRun.RunPatiently([.. arguments, "--nodes", Shop.Root(_running.Min), "--token", "admin"]);
 
     /// <summary>Runs the raft command against the first running host, and expects an exit code.</summary>
-    public async Task<Cli> Online(int code, params string[] arguments) => Ends(code, await Raft(arguments));
+    public async Task<CliRun> Online(int code, params string[] arguments) => Ends(code, await Raft(arguments));
 
     /// <summary>Runs the raft command on the folder of a stopped host, and expects an exit code.</summary>
-    public async Task<Cli> Offline(int host, int code, params string[] arguments) => Ends(code, await Cli.Run(
+    public async Task<CliRun> Offline(int host, int code, params string[] arguments) => Ends(code, await CliRun.Run(
     [
         .. arguments, "--group", "bank", "--config", Shop.Settings, "--set", $"raft:node=n{host}",
         "--data", Shop.Data(host),
     ]));
 
     /// <summary>Waits until <c>raft status</c> has a text.</summary>
-    public Task<Cli> Reports(string text) => Wait.For(
+    public Task<CliRun> Reports(string text) => Wait.For(
         $"the status has '{text}'", () => Raft("status", "--json"),
         status => status.Output.Contains(text, StringComparison.Ordinal));
 
@@ -162,7 +163,7 @@ internal sealed class PlacedHosts : IAsyncDisposable
 
     private static int NumberOf(string node) => int.Parse(node[1..], System.Globalization.CultureInfo.InvariantCulture);
 
-    private static Cli Ends(int code, Cli result)
+    private static CliRun Ends(int code, CliRun result)
     {
         Assert.True(result.Code == code, $"exit code {result.Code}: {result.Output}{result.Error}");
         return result;

@@ -6,7 +6,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Typed;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>A placed set whose application has changed.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

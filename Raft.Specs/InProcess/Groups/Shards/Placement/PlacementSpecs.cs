@@ -9,7 +9,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Shop;
 
-namespace Raft.Specs.Embedding.Admin;
+namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
 /// <summary>A placed set on real hosts, with Akka.Cluster and files. The simulation covers the decisions.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]

@@ -1,7 +1,8 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// What happens to a placed set in its ordinary life. None of it may lose a write or need a repair by hand.

@@ -1,8 +1,9 @@
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// What needs a restore or a recovery of a placed set, and the slips of the operator who carries that out.

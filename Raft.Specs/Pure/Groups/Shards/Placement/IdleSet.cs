@@ -1,6 +1,7 @@
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// A simulated set that has grown from three hosts and settled, and what a host of it sends in a second.

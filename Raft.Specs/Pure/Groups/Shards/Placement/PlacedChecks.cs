@@ -3,7 +3,7 @@ using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>Judges a placement by the nodes' logs and disks. It uses nothing of the plan.</summary>
 internal sealed class PlacedChecks(PlacedWorld world)

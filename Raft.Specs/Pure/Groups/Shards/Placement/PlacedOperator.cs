@@ -1,9 +1,10 @@
 using Raft.Actors;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>The commands of an operator for a simulated placed set. They run the product's own steps.</summary>
 internal sealed class PlacedOperator(PlacedWorld world, PlacedChecks checks)

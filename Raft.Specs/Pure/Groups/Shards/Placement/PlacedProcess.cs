@@ -2,8 +2,9 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// A simulated host of a placed set. It runs the real <see cref="PlacementHost"/>, and makes no decisions. A crash ends

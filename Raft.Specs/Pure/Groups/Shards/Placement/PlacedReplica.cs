@@ -3,9 +3,10 @@ using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// A simulated host's node of one shard, and its disk. Each step of a release can fail, or end in a crash.

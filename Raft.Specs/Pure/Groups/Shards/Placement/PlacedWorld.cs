@@ -1,8 +1,9 @@
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// The hosts of one simulated set. Each shard is a <see cref="Site"/> with a real node on every host, and all sites

@@ -1,7 +1,8 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// Writes through every node that takes itself for a leader. It checks that acknowledged writes survive, that at most

@@ -1,8 +1,8 @@
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Operations.SetSketch;
+using static Raft.Specs.Pure.Groups.Shards.Placement.SetSketch;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>What placement tells an operator, who will follow it literally.</summary>
 public sealed class PlacementAdviceSpecs

@@ -1,9 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Operations.SetSketch;
+using static Raft.Specs.Pure.Groups.Shards.Placement.SetSketch;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>The decisions of one host, and of its empty nodes, that the simulation's seeds rarely reach.</summary>
 public sealed class PlacementHostSpecs

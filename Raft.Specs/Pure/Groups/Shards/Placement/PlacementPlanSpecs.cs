@@ -1,8 +1,8 @@
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Operations.SetSketch;
+using static Raft.Specs.Pure.Groups.Shards.Placement.SetSketch;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>The rules of the plan that the simulation's seeds do not reach, or cannot tell from slowness.</summary>
 public sealed class PlacementPlanSpecs

@@ -1,7 +1,8 @@
 using Raft.Actors.Consensus;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// One seed of placement: seven machines in three zones are founded, and go through a few episodes under faults. Then

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 [LargeData]
 public sealed class PlacementSimulationSpecs

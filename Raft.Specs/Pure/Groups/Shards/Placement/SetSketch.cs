@@ -1,7 +1,7 @@
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Placement;
 
 /// <summary>
 /// A placed set at one moment, in which all is well until a spec changes it. Each host is one letter.

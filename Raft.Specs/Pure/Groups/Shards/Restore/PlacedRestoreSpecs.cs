@@ -2,9 +2,10 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Offline;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using static Raft.Specs.Pure.Operations.SetSketch;
+using Raft.Specs.Pure.Groups.Shards.Placement;
+using static Raft.Specs.Pure.Groups.Shards.Placement.SetSketch;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>The real driver restores a placed shard of b, c and d through a. The host e has no replica.</summary>
 public sealed class PlacedRestoreSpecs

@@ -2,8 +2,9 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>How the request for a restore has ended.</summary>
 internal enum RequestOutcome

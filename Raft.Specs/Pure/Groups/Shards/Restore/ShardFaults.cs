@@ -1,6 +1,7 @@
 using Raft.Actors.Offline;
+using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>
 /// The faults of one seed. Consecutive seeds crash each host after each step, alone or together with others. The

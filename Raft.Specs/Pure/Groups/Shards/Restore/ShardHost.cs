@@ -2,9 +2,10 @@ using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>What a host does during a restore. Each of these can fail, or be followed by a crash.</summary>
 internal enum HostStep

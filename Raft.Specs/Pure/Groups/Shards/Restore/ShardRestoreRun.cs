@@ -1,8 +1,9 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>
 /// One seed of the online restore of a shard. Operators restore it under faults, often two at once. Then the faults

@@ -1,4 +1,4 @@
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 [LargeData]
 public sealed class ShardRestoreSpecs

@@ -1,6 +1,7 @@
 using Raft.Actors.Driver;
+using Raft.Specs.Pure.Operations;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>The hosts of one simulated shard, and the network for their orders and reports.</summary>
 internal sealed class ShardWorld

@@ -1,7 +1,8 @@
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Operations;
 using Raft.Testing.Simulation;
 
-namespace Raft.Specs.Pure.Operations;
+namespace Raft.Specs.Pure.Groups.Shards.Restore;
 
 /// <summary>
 /// Writes through every node that takes itself for a leader, and checks that at most one history acknowledges: once a

@@ -1,12 +1,12 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Protocol;
+namespace Raft.Specs.Pure.Core.Protocol;
 
 /// <summary>Random messages and events of each type. The same seed gives the same values.</summary>
-internal sealed class Samples(int seed) : SampleParts(seed)
+internal sealed class RandomValues(int seed) : SampleParts(seed)
 {
     /// <summary>A function for each type that has a format.</summary>
-    private static readonly Dictionary<Type, Func<Samples, object>> Draws = new()
+    private static readonly Dictionary<Type, Func<RandomValues, object>> Draws = new()
     {
         [typeof(PeerEnvelope)] = s => new PeerEnvelope(
             s.Text(),

@@ -6,7 +6,7 @@ namespace Raft.Persistence;
 /// Limits the size of the work in progress. The size of a write is known only when it is serialized, so callers do
 /// that one at a time, in their order, and only while there is room. One that waits has no bytes yet.
 /// </summary>
-internal sealed class WriteThrottle(long limit, TimeProvider time)
+internal sealed class ByteThrottle(long limit, TimeProvider time)
 {
     private readonly Queue<TaskCompletionSource<bool>> _waiting = [];
     private long _used;
