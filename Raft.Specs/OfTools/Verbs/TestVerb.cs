@@ -45,14 +45,14 @@ internal static class TestVerb
     /// <summary>The arguments for <c>dotnet test</c>, without the folder for results.</summary>
     /// <param name="arguments">
     /// The arguments of <c>./raft test</c>. A word selects all specs whose full name contains it, also those that the
-    /// quick run leaves out.
+    /// quick run leaves out. A folder's path stands for its namespace.
     /// </param>
     /// <param name="size">The kind of run. That of CI never includes a nightly spec.</param>
     public static IReadOnlyList<string> Selection(IReadOnlyList<string> arguments, Size size)
     {
         var names = arguments.TakeWhile(argument => !argument.StartsWith('-')).ToList();
         var options = arguments.Skip(names.Count).ToList();
-        var named = string.Join('|', names.Select(name => $"FullyQualifiedName~{name}"));
+        var named = string.Join('|', names.Select(name => $"FullyQualifiedName~{name.Replace('/', '.')}"));
         var filter = (size, named) switch
         {
             (Size.Quick, "") => SpecRun.Quick,

@@ -13,6 +13,7 @@ public sealed class TestVerbSpecs : IDisposable
     [InlineData("--all", "")]
     [InlineData("--ci", "--filter Run!=nightly")]
     [InlineData("Story --ci", "--filter (FullyQualifiedName~Story)&Run!=nightly")]
+    [InlineData("Raft.Specs/Pure/Core/", "--filter FullyQualifiedName~Raft.Specs.Pure.Core.")]
     [InlineData("Story Mutant", "--filter FullyQualifiedName~Story|FullyQualifiedName~Mutant")]
     [InlineData("Story --all --blame", "--filter FullyQualifiedName~Story --blame")]
     [InlineData("--filter Run=all", "--filter Run=all")]

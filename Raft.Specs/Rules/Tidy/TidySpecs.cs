@@ -6,6 +6,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Nodes;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Rules.Tidy;
 
@@ -23,6 +24,15 @@ public sealed class TidySpecs
         Nothing(types.GroupBy(type => type.Name).Where(same => same.Count() > 1)
             .Select(same => string.Join(" and ", same)));
     }
+
+    /// <summary>The manual's samples keep the namespaces that its readers see.</summary>
+    [Fact]
+    public void The_namespace_of_a_spec_is_its_folder() => Nothing(
+        from file in Repository.Files("Raft.Specs", ".cs")
+        where file.Path.EndsWith("Specs.cs", StringComparison.Ordinal)
+            && !file.Path.Contains("/Samples/", StringComparison.Ordinal)
+            && !file.Lines.Contains($"namespace {file.Path[..file.Path.LastIndexOf('/')].Replace('/', '.')};")
+        select file.Path);
 
     /// <summary>A record prints its public properties, and a stack overflow ends the process.</summary>
     [Fact]
