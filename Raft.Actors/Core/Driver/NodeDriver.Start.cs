@@ -8,7 +8,7 @@ internal sealed partial class NodeDriver
 {
     private StartingPoint _start = new(null, null);
     private string? _veto;
-    private Func<string?>? _hostDoubt;
+    private Func<string?>? _hostVeto;
 
     /// <summary>Gets the last step of the start, and runs it on the node's thread when the process allows it.</summary>
     public Action<Action> BeforeFirstRole { get; set; } = next => next();
@@ -43,7 +43,7 @@ internal sealed partial class NodeDriver
     public void Start(
         long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null)
     {
-        _hostDoubt = Settings.IgnoresOtherData ? null : hostVeto;
+        _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
         if (Ledger.Bootstrap is not { } bootstrap)
@@ -136,7 +136,7 @@ internal sealed partial class NodeDriver
         replica.CommittedBySnapshot(Applier.AppliedIndex);      // it may have replayed its log already
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
-        replica.Founding.HostVeto = _hostDoubt;
+        replica.Founding.HostVeto = _hostVeto;
         replica.Founding.Veto = _veto;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
         replica.Founding.Location = replica.Levels.Location = Settings.Location;

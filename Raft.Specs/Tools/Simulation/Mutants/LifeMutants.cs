@@ -91,11 +91,11 @@ internal static class LifeMutants
         new("a node with a lost disk keeps its watches", nameof(ServingCheck),
             "replica.History.IsOnOtherDisk", "false"),
         new("an objection does not stop a founding", nameof(Founding), "_objectors.Add(received.From);", ";")
-        { Spec = nameof(DoubtSpecs) },
+        { Spec = nameof(VetoSpecs) },
         new("a node with a doubt says that it is empty", nameof(Role),
-            "replica.Founding.Objects(received, turn)", "incarnation < 0") { Spec = nameof(DoubtSpecs) },
+            "replica.Founding.Objects(received, turn)", "incarnation < 0") { Spec = nameof(VetoSpecs) },
         new("autopilot founds a group beside other data", nameof(AutopilotDriver),
-            "n.Answer?.Veto is not null", "n.Unanswered < 0") { Spec = nameof(DoubtSpecs) },
+            "n.Answer?.Veto is not null", "n.Unanswered < 0") { Spec = nameof(VetoSpecs) },
         new("addresses are compared as text", nameof(Member), "HostNames.PlaceOf(Address)", "Address"),
     ];
 }

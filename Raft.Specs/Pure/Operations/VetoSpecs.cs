@@ -6,7 +6,7 @@ using static Raft.Specs.Pure.Core.Consensus.Given;
 namespace Raft.Specs.Pure.Operations;
 
 /// <summary>A node that finds nothing under its name, in a folder that is not empty.</summary>
-public sealed class DoubtSpecs
+public sealed class VetoSpecs
 {
     private const string Veto = "its data folder has other data";
 
