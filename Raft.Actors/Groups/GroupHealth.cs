@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 
@@ -20,6 +21,8 @@ internal static class GroupHealth
             "raft.problems", Measure, "{problem}",
             "1 for each problem that this node knows of, by its code and member");
         NodeMetrics.Meter.CreateObservableGauge(
+            "raft.ready", MeasureReadiness, description: "1 while this host is ready for a group or a set");
+        NodeMetrics.Meter.CreateObservableGauge(
             "raft.backup.age", MeasureBackups, "s", "The time since the last good scheduled backup began");
     }
 
@@ -36,6 +39,18 @@ internal static class GroupHealth
     public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
         group.Own.IsPlacedElsewhere ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
 
+    /// <summary>The facts about a group, or about one shard as a part of its set.</summary>
+    public static HealthFacts Facts(this RaftGroup group, bool asShard)
+    {
+        var (link, isElsewhere) = (group.Link, asShard && group.Own.IsElsewhere);
+        var problems = isElsewhere ? group.ProblemsElsewhere() : group.Problems();
+        var isServed = group.Own.Location?.IsServed ?? problems.All(one => one.Code != ProblemCode.ShardMissing);
+        return new(
+            group.Settings.Node, problems, ShowsDetails: true, asShard ? group.Name : null, link.Role.Now?.Leader,
+            link.Serving, group.Own.StopCause, link.Health.HasCaughtUp ? null : link.Health.Age, isElsewhere,
+            OthersServe: isElsewhere && isServed, group.IsNewBesideHistory(), group.Autopilot);
+    }
+
     /// <summary>The problems of a shard that runs on other hosts.</summary>
     public static IReadOnlyList<GroupProblem> ProblemsElsewhere(this RaftGroup shard) =>
         shard.Judge.Of(shard.Link.Health.BesideNode, shard.Own.Location?.Entry?.Members ?? ClusterConfiguration.Empty);
@@ -47,7 +62,8 @@ internal static class GroupHealth
         return EndOf(group) is not { } end ? status : NodeStatus.Unstarted(status.Node) with
         {
             Configuration = status.Configuration,
-            Symptoms = [end, .. status.Symptoms.Where(one => one.Code == ProblemCode.FailedOver)],
+            Symptoms =
+                [end, .. status.Symptoms.Where(one => one.Code == ProblemCode.FailedOver || one.Code.HaltsRollout())],
         };
     }
 
@@ -73,11 +89,19 @@ internal static class GroupHealth
             backups.AgeMs / 1000.0, new("group", one.Link.Shard?.Name ?? one.Name),
             new("node", one.Settings.Node.Value));
 
+    private static IEnumerable<Measurement<long>> MeasureReadiness() =>
+        from one in Groups
+        where one.Link is { Shard: not null } or { IsDeleted: false }
+        group one.Facts(one.Link.Shard is not null) by (Name: one.Link.Shard?.Name ?? one.Name, one.Settings.Node)
+        into host
+        select new Measurement<long>(
+            HostHealth.Of(HealthProbe.Ready, [.. host]).Status == HealthStatus.Unhealthy ? 0 : 1,
+            new("group", host.Key.Name), new("node", host.Key.Node.Value));
+
     private static IEnumerable<Measurement<long>> Measure() =>
         from one in Groups
-        let isGuest = one.Link.Shard is not null && one.Own.IsElsewhere
-        where isGuest || !one.Link.IsDeleted
-        from problem in isGuest ? one.ProblemsElsewhere() : one.Problems()
+        where one.Link is { Shard: not null } or { IsDeleted: false }
+        from problem in one.Facts(asShard: one.Link.Shard is not null).Problems
         select new Measurement<long>(
             1, new("group", one.Name), new("node", one.Settings.Node.Value), new("code", problem.Code.Name()),
             new("severity", problem.Severity), new("member", problem.Member?.Value ?? ""));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
@@ -78,6 +79,9 @@ public sealed class RaftGroupsExtension : IExtension
 
     /// <summary>The options of the host's first group with members, or null.</summary>
     internal Config? HostedDefaults { get; set; }
+
+    /// <summary>The checks <c>serving</c> of groups of which this process is only a client.</summary>
+    internal ConcurrentDictionary<string, Func<Task<HealthCheckResult>>> ClientChecks { get; } = [];
 
     /// <summary>The configuration of a group that has no members of its own.</summary>
     internal Config Config => HostedDefaults?.WithFallback(_system.Settings.Config) ?? _system.Settings.Config;

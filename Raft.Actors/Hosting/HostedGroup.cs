@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Event;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
@@ -51,8 +50,8 @@ internal sealed class HostedGroup(
     /// <summary>The group, or null before its start.</summary>
     public RaftGroup? Group => _group;
 
-    // The application can start a stopped group again.
-    private RaftGroup? Latest => _group is { } first ? RaftGroups.Get(first.System).Latest(name) ?? first : null;
+    /// <summary>Its latest node, because the application can start a stopped group again.</summary>
+    public RaftGroup? Latest => _group is { } first ? RaftGroups.Get(first.System).Latest(name) ?? first : null;
 
     /// <summary>Starts the node, and returns its group. Later calls return the same group.</summary>
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
@@ -70,12 +69,6 @@ internal sealed class HostedGroup(
         if (!_group.Link.IsMovedShard)
             await end.ConfigureAwait(false);
     }
-
-    /// <summary>Whether the node runs.</summary>
-    public HealthCheckResult Live() => NodeChecks.Live(Latest);
-
-    /// <summary>Whether the node can serve requests.</summary>
-    public HealthCheckResult Ready() => NodeChecks.Ready(Latest);
 
     private RaftGroup Start(ActorSystem system)
     {

@@ -3,39 +3,42 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Hosting;
 
-/// <summary>The health checks <c>live</c> and <c>ready</c> of a node. Each selects from its list of problems.</summary>
+/// <summary>The health checks of groups and sets. They only collect the facts for <see cref="HostHealth"/>.</summary>
 internal static class NodeChecks
 {
-    private const int MostDescribed = 3;
+    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Whether a node runs. One that is suspended does.</summary>
     public static HealthCheckResult Live(RaftGroup? group) =>
-        group is null ? HealthCheckResult.Unhealthy("the node has not started")
-        : group.Stopped.IsCompleted ? Ready(group)
-        : HealthCheckResult.Healthy();
+        HostHealth.Of(HealthProbe.Live, group is null ? [] : [group.Facts(asShard: false)]);
 
-    /// <summary>Unhealthy if a node cannot serve, and degraded while it knows of any other problem.</summary>
-    public static HealthCheckResult Ready(RaftGroup? group)
+    public static HealthCheckResult Ready(RaftGroup? group) =>
+        HostHealth.Of(HealthProbe.Ready, group is null ? [] : [group.Facts(asShard: false)]);
+
+    /// <summary>The check <c>serving</c> of the group, the journal or the set with a name.</summary>
+    public static Task<HealthCheckResult> Serving(RaftGroupsExtension? groups, string name) =>
+        groups?.Latest(name) is { } group ? Of(HealthProbe.Serving, [group], asShards: false)
+        : groups?.ClientChecks.GetValueOrDefault(name)?.Invoke() ?? Of(HealthProbe.Serving, groups?.ShardsOf(name));
+
+    /// <summary>Checks some nodes, and asks other hosts where the verdict depends on them.</summary>
+    public static async Task<HealthCheckResult> Of(
+        HealthProbe probe, IReadOnlyList<RaftGroup>? groups, bool asShards = true)
     {
-        if (group is null)
-            return Live(null);
-        var (node, problems) = (group.Settings.Node, group.Problems());
-        if (problems.Count == 0)
-            return HealthCheckResult.Healthy($"{group.Link.Role.Now?.Leader} is the leader");
-        var codes = new Dictionary<string, object>
-        {
-            ["problems"] = problems.Select(problem => problem.Code.Name()).Distinct().ToArray(),
-        };
-        if (GroupProblems.WhyNotReady(node, problems, withDetail: true) is not { } why)
-            return HealthCheckResult.Degraded(
-                string.Join("; ", problems.Take(MostDescribed).Select(Describe)), data: codes);
-        if (group.IsNewBesideHistory())
-            return HealthCheckResult.Degraded(why, data: codes);
-        var waits = group is { Stopped.IsCompleted: false, Autopilot: not null }
-            && group.Link.Serving.Has(Blockers.NoLeader);
-        return HealthCheckResult.Unhealthy(waits ? $"{why} Autopilot: {group.Autopilot}" : why, data: codes);
+        return HostHealth.Of(probe, await Task.WhenAll((groups ?? []).Select(Collect)).ConfigureAwait(false));
 
-        string Describe(GroupProblem problem) =>
-            (problem.Member is { } member && member != node ? $"{member}: " : "") + problem.Text(withDetail: true);
+        async Task<HealthFacts> Collect(RaftGroup group)
+        {
+            var facts = group.Facts(asShards);
+            var isReported = group.Own.Location is { } placed
+                && (placed.IsServed || placed.Entry is not null || facts.Problems.Count > 0);
+            var asks = facts.IsElsewhere
+                ? probe != HealthProbe.Live && !isReported
+                : probe == HealthProbe.Serving && group.Own.CannotServe
+                    && Ready(group).Status == HealthStatus.Unhealthy;
+            return asks ? facts with { OthersServe = await ReachesMajority(group).ConfigureAwait(false) } : facts;
+        }
     }
+
+    /// <summary>Whether a majority confirms a read now, on the way that the commands of this process take.</summary>
+    public static async Task<bool> ReachesMajority(RaftGroup group) =>
+        await group.Client.AnyMember.Barrier(ProbeLimit).ConfigureAwait(false) is ReadAnswer.Value;
 }

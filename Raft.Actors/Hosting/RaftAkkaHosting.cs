@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Hosting;
@@ -87,7 +88,8 @@ public static class RaftAkkaHosting
         where TMachine : class, IStateMachine
     {
         var node = new HostedGroup(group, options, ServicesOf, MachineServices.Create<TMachine>);
-        return akka.With<TMachine>(node).WithChecks(group, node.Live, () => Task.FromResult(node.Ready()));
+        return akka.With<TMachine>(node)
+            .WithChecks(group, probe => NodeChecks.Of(probe, node.Latest is { } own ? [own] : [], asShards: false));
     }
 
     /// <summary>
@@ -159,8 +161,7 @@ public static class RaftAkkaHosting
         Akka.DependencyInjection.DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
 
     internal static AkkaConfigurationBuilder WithChecks(
-        this AkkaConfigurationBuilder akka, string name, Func<HealthCheckResult> live,
-        Func<Task<HealthCheckResult>> ready) =>
-        akka.WithHealthCheck($"raft-{name}-live", (_, _, _) => Task.FromResult(live()), tags: ["live"])
-            .WithHealthCheck($"raft-{name}-ready", (_, _, _) => ready(), tags: ["ready"]);
+        this AkkaConfigurationBuilder akka, string name, Func<HealthProbe, Task<HealthCheckResult>> check) =>
+        akka.WithHealthCheck($"raft-{name}-live", (_, _, _) => check(HealthProbe.Live), tags: ["live"])
+            .WithHealthCheck($"raft-{name}-ready", (_, _, _) => check(HealthProbe.Ready), tags: ["ready"]);
 }

@@ -59,8 +59,8 @@ public static class RaftHosting
         if (typeof(TMachine).IsSubclassOf(typeof(RaftMachine)))
             RaftClientHosting.AddDefault(services, typeof(TMachine), group);
         services.AddHealthChecks()
-            .Add(Check(group, "live", provider => NodeOf(provider, group).Live()))
-            .Add(Check(group, "ready", provider => NodeOf(provider, group).Ready()));
+            .Add(Check(group, "live", provider => NodeChecks.Live(NodeOf(provider, group).Latest)))
+            .Add(Check(group, "ready", provider => NodeChecks.Ready(NodeOf(provider, group).Latest)));
         PrepareAkka<TMachine>(services, group);
         return services;
     }
@@ -108,8 +108,8 @@ public static class RaftHosting
     /// while a majority responds.
     /// </param>
     public static IHealthChecksBuilder AddRaftServing(this IHealthChecksBuilder checks, string group) => checks.Add(new(
-        $"raft-{group}-serving", provider => new NodeCheck(() => ServingHealth.Of(GroupsOf(provider, group), group)),
-        null, ["serving"]));
+        $"raft-{group}-serving",
+        provider => new NodeCheck(() => NodeChecks.Serving(GroupsOf(provider, group), group)), null, ["serving"]));
 
     private static HostedGroup NodeOf(IServiceProvider provider, string group) =>
         provider.GetRequiredKeyedService<HostedGroup>(group);

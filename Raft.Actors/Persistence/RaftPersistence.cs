@@ -10,6 +10,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
 using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
@@ -131,18 +132,24 @@ public sealed class RaftPersistence
     }
 
     /// <summary>Whether a majority responds to this process now.</summary>
-    internal async Task<PersistenceHealthCheckResult> CheckHealth(CancellationToken cancel)
+    internal async Task<PersistenceHealthCheckResult> CheckHealth(CancellationToken cancel) =>
+        await TryRead(cancel).ConfigureAwait(false) is var (code, text)
+            ? new(code.StopsServing() ? PersistenceHealthStatus.Unhealthy : PersistenceHealthStatus.Degraded, text)
+            : new(PersistenceHealthStatus.Healthy, "A majority of the journal's nodes responds");
+
+    /// <summary>Reads through a majority. Returns the problem that this shows, or null.</summary>
+    internal async Task<(ProblemCode Code, string Text)?> TryRead(CancellationToken cancel)
     {
         try
         {
             var page = await Journal.Group.Read(new(JournalRead.Highest), HealthLimit, cancel).ConfigureAwait(false);
-            return page.IsImporting ? new(PersistenceHealthStatus.Unhealthy, RaftJournalException.Importing().Message)
-                : Journal.Group.FullBecause is { } full ? new(PersistenceHealthStatus.Degraded, full)
-                : new(PersistenceHealthStatus.Healthy, "A majority of the journal's nodes responds");
+            return page.IsImporting ? (ProblemCode.Starting, RaftJournalException.Importing().Message)
+                : Journal.Group.FullBecause is { } full ? (ProblemCode.StateFull, full)
+                : null;
         }
         catch (RaftJournalException problem)
         {
-            return new(PersistenceHealthStatus.Unhealthy, problem.Message);
+            return (ProblemCode.NoLeader, problem.Message);
         }
     }
 

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 
 namespace Raft.Persistence;
 
@@ -59,29 +60,25 @@ public static class RaftPersistenceHosting
     {
         if (RaftPersistence.Get(system, id).Node is { } node)
             return node.WhenRecovered();
-        ServingHealth.AddClient(RaftGroups.Get(system), group, () => Ready(system, id, default));
+        RaftGroups.Get(system).ClientChecks[group] = () => Ready(system, id, default);
         return Task.CompletedTask;
     }
 
     private static Task<HealthCheckResult> Live(ActorSystem system, string id) =>
-        Task.FromResult(RaftPersistence.Get(system, id).Node?.Live() ?? HealthCheckResult.Healthy());
+        Task.FromResult(HostHealth.Of(HealthProbe.Live, FactsOf(RaftPersistence.Get(system, id))));
 
     private static async Task<HealthCheckResult> Ready(ActorSystem system, string id, CancellationToken cancel)
     {
         var journal = RaftPersistence.Get(system, id);
-        var node = journal.Node?.Ready();
-        if (node is { Status: HealthStatus.Unhealthy } unhealthy)
-            return unhealthy;
-        if (node is { } waiting && journal.Group?.IsNewBesideHistory() == true)
-            return waiting;
-        var group = await journal.CheckHealth(cancel).ConfigureAwait(false);
-        return group.Status switch
-        {
-            PersistenceHealthStatus.Healthy => node ?? HealthCheckResult.Healthy(group.Description),
-            PersistenceHealthStatus.Degraded => HealthCheckResult.Degraded(group.Description),
-            _ => HealthCheckResult.Unhealthy(group.Description),
-        };
+        var own = FactsOf(journal);
+        if (HostHealth.WhyNotReady(own.Node, own.Problems) is null
+            && await journal.TryRead(cancel).ConfigureAwait(false) is var (code, text))
+            own = own with { Problems = [new(new(code, own.Node, text), "", null), .. own.Problems] };
+        return HostHealth.Of(HealthProbe.Ready, own);
     }
+
+    private static HealthFacts FactsOf(RaftPersistence journal) =>
+        journal.Node?.Latest?.Facts(asShard: false) ?? new(new("client"), []);
 }
 
 /// <summary>

@@ -87,14 +87,13 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
     /// <summary>A group's row in the overview. Only an administrator gets text that may quote the state.</summary>
     private static async Task<JsonObject> Summary(RaftGroup group, bool isAdmin)
     {
-        var (role, own) = (group.Link.Role.Now, NodeChecks.Ready(group));
-        // This process only holds the place of such a shard, and has no member of it.
-        var isGuest = group.Link.Shard is not null && group.Own.IsElsewhere;
-        var problems = isGuest ? group.ProblemsElsewhere() : await MemberProblems.Of(group, group.KnownStatus());
-        var health = !isGuest && own.Status == HealthStatus.Unhealthy ? own
-            : problems is [var first, ..] ? HealthCheckResult.Degraded(first.Text(withDetail: true))
-            : HealthCheckResult.Healthy();
-        var placed = isGuest ? group.PlacedShard : null;
+        var (role, own) = (group.Link.Role.Now, group.Facts(asShard: group.Link.Shard is not null));
+        var problems = own.IsElsewhere ? own.Problems : await MemberProblems.Of(group, group.KnownStatus());
+        var heard = problems.Where(one => one.Member != own.Node || !one.Code.StopsServing());
+        var health = HostHealth.Of(
+            HealthProbe.Ready,
+            own with { Shard = null, OthersServe = true, Problems = [.. heard.Union(own.Problems)] });
+        var placed = own.IsElsewhere ? group.PlacedShard : null;
         return new JsonObject
         {
             ["name"] = group.Name,

@@ -143,7 +143,7 @@ public sealed record NodeStatus : ClientAnswer
     /// <summary>Why the node is not ready, apart from its lag; or null.</summary>
     /// <param name="group">The name of an embedded group, for the command that helps.</param>
     internal string? Problem(string? group = null) =>
-        GroupProblems.WhyNotReady(Node, new GroupProblems(group, long.MaxValue).Of(this));
+        HostHealth.WhyNotReady(Node, new GroupProblems(group, long.MaxValue).Of(this));
 
     /// <summary>The alarm about nodes of other histories.</summary>
     internal static string HistoryAlarm(IReadOnlyList<NodeId> others) =>

@@ -49,8 +49,7 @@ public static class RaftShardsHosting
         return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())
             .WithActors((system, registry) => registry.TryRegister<TMachine>(Start(system).Router))
             .AddStartup((_, _) => WhenRecovered(nodes))
-            .WithChecks(
-                name, () => ShardsHealth.Live(shards?.Groups ?? []), () => ShardsHealth.Ready(shards?.Groups ?? []));
+            .WithChecks(name, probe => NodeChecks.Of(probe, shards?.Groups));
 
         RaftShards Start(ActorSystem system)
         {

@@ -59,6 +59,9 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public bool HasOthers =>
         (Link.History is not null || IsGuest) && Known.Any(known => known.Members.Keys.Any(one => one != Id));
 
+    /// <summary>Why it has stopped, or null while it runs.</summary>
+    public StopCause? StopCause => Stopped.IsCompleted ? Link.Health.StopCause : null;
+
     /// <summary>The reason if it has stopped, as a sentence; otherwise null.</summary>
     public string? EndedBecause => Stopped switch
     {

@@ -14,7 +14,7 @@ internal sealed class NodeHealth(TimeProvider time)
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(10);
 
     private readonly long _startedAt = time.GetTimestamp();
-    private volatile bool _hasLostStorage, _hasCaughtUp;
+    private volatile bool _hasCaughtUp;
     private volatile Shown? _shown;
     private volatile string? _snapshotProblem;
     private volatile Symptom? _effects;
@@ -68,12 +68,8 @@ internal sealed class NodeHealth(TimeProvider time)
         set => _servedBy = value;
     }
 
-    /// <summary>Whether the node has stopped because its storage failed, which a restart can cure.</summary>
-    public bool HasLostStorage
-    {
-        get => _hasLostStorage;
-        set => _hasLostStorage = value;
-    }
+    /// <summary>Why the node has failed. It is set before the node stops.</summary>
+    public StopCause StopCause { get; set; }
 
     /// <summary>Whether the node has been ready since its process started, or replaces an earlier node there.</summary>
     public bool HasCaughtUp

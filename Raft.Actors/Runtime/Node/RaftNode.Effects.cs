@@ -166,13 +166,15 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public void Stop(string reason, Exception? cause)
     {
+        if (cause?.GetBaseException() is Machines.MissingClassException or TooOldException)
+            _setup.Link.Health.StopCause = StopCause.WrongRelease;
         Context.Parent.Tell(new NodeFailed(reason, cause));
         Context.Stop(Self);
     }
 
     public void StopForStorage(string reason, Exception? cause)
     {
-        _setup.Link.Health.HasLostStorage = true;
+        _setup.Link.Health.StopCause = StopCause.Storage;
         Stop(reason, cause);
     }
 

@@ -60,18 +60,18 @@ internal sealed class ProbesApi(StoreService store)
     {
         if (now is null)
             return "NO STATUS";
-        var codes = new GroupProblems(null, long.MaxValue).Of(now)
-            .Where(problem => problem.Member == now.Node || problem.Member is null).Select(problem => problem.Code)
-            .ToList();
+        var own = new GroupProblems(null, long.MaxValue).Of(now)
+            .Where(problem => problem.Member == now.Node || problem.Member is null).ToList();
+        var codes = own.ConvertAll(problem => problem.Code);
         if (codes.Contains(ProblemCode.MemberRemoved))
             return "REMOVED";
         if (codes.Contains(ProblemCode.StateFull) && !query["exclude"].Contains(AlarmBody.NoSpace))
             return $"ALARM {AlarmBody.NoSpace}";
-        if (codes.RemoveAll(code => code is ProblemCode.Outvoted or ProblemCode.Repairing) > 0
+        if (own.RemoveAll(problem => problem.Code is ProblemCode.Outvoted or ProblemCode.Repairing) > 0
             && !query["exclude"].Contains(AlarmBody.Corrupt))
             return $"ALARM {AlarmBody.Corrupt}";
         // Probes of liveness ask in this way. A restart does not bring a leader back.
-        if (query["serializable"] == "true" || !codes.Exists(code => code.StopsServing()))
+        if (query["serializable"] == "true" || HostHealth.WhyNotReady(now.Node, own) is null)
             return null;
         return now.Leader is null || codes.Contains(ProblemCode.CutOff) ? "RAFT NO LEADER" : "NOT CAUGHT UP";
     }

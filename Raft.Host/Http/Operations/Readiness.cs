@@ -55,5 +55,5 @@ public sealed class Readiness(int maxApplyLag)
     public string? Problem(NodeStatus? now) =>
         _isStopping ? Stops
         : now is null ? NoStatus
-        : GroupProblems.WhyNotReady(now.Node, Judge.Of(now));
+        : HostHealth.WhyNotReady(now.Node, Judge.Of(now));
 }

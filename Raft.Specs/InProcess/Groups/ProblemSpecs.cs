@@ -29,7 +29,10 @@ public sealed class ProblemSpecs : IDisposable
 
     /// <summary>A group cannot have these. The specs and the simulation of placement cause and cure them.</summary>
     private static ProblemCode[] OfSets =>
-        [ProblemCode.ShardMissing, ProblemCode.ZoneSilent, ProblemCode.TooFewReplicas, ProblemCode.PlacementBlocked];
+    [
+        ProblemCode.ShardMissing, ProblemCode.ZoneSilent, ProblemCode.TooFewReplicas, ProblemCode.PlacementBlocked,
+        ProblemCode.WrongRelease, ProblemCode.AwaitsRebuild,
+    ];
 
     public void Dispose() => _metrics.Dispose();
 
@@ -51,19 +54,6 @@ public sealed class ProblemSpecs : IDisposable
         Assert.All(ward.Running, node => Assert.Equal(HealthStatus.Healthy, NodeChecks.Ready(node.Group()).Status));
         Assert.Empty(ProblemLines.Of(ViewOf(ward), null));
         Assert.DoesNotContain($"raft_problems{{group=\"{ward.Group}\"", _metrics.Render(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_page_on_troubleshooting_has_a_row_for_each_code_with_its_severity()
-    {
-        var rows = Repository.Files("Raft.Host", ".md").Single(file => file.Path.EndsWith("/troubleshooting.md")).Lines
-            .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
-            .Where(cells => cells is ["", _, "critical" or "warning", ..]).Select(cells => $"{cells[1]} {cells[2]}");
-
-        Assert.Equal(
-            Enum.GetValues<ProblemCode>()
-                .Select(code => $"`{code.Name()}` {(code.IsCritical() ? "critical" : "warning")}").Order(),
-            rows.Order());
     }
 
     [Fact]
@@ -177,7 +167,7 @@ public sealed class ProblemSpecs : IDisposable
     {
         var (group, code) = (witness.Group(), problem.Code.Name());
         var status = OverTheWire(group.KnownStatus());
-        var isUnready = GroupProblems.Blocking(status.Node, group.Problems()).Any();
+        var isUnready = group.Problems().Any(one => one.Member == status.Node && one.Code.StopsServing());
         Assert.True(isUnready || problem.Member != status.Node || !problem.Code.StopsServing());
         Assert.Contains(problem, group.Judge.Of(status));
 
@@ -196,6 +186,10 @@ public sealed class ProblemSpecs : IDisposable
             $"raft_problems{{group=\"{ward.Group}\",node=\"{witness.Name}\",code=\"{code}\","
             + $"severity=\"{problem.Severity}\",member=\"{problem.Member}\"}} 1\n",
             _metrics.Render(), StringComparison.Ordinal);
+
+        Assert.Contains(
+            $"raft_ready{{group=\"{ward.Group}\",node=\"{witness.Name}\"}} {(isUnready ? 0 : 1)}\n", _metrics.Render(),
+            StringComparison.Ordinal);
 
         // The page shows this list as it is.
         var member = problem.Member?.Value;

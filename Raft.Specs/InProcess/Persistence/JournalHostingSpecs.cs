@@ -86,7 +86,7 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         var first = await Member(Settings("a", "autopilot:stabilisation=0s"), seed, seed, "raft");
         var client = await Member(Settings(null), FreePort.Next(), seed);
         await client.Write("a", 2, "client");
-        Assert.Equal(HealthStatus.Healthy, (await ServingHealth.Of(RaftGroups.Get(client.System), "journal")).Status);
+        Assert.Equal(HealthStatus.Healthy, (await NodeChecks.Serving(RaftGroups.Get(client.System), "journal")).Status);
         await Member(Settings("b"), FreePort.Next(), seed, "raft");
         await Member(Settings("c"), FreePort.Next(), seed, "raft");
         var group = RaftPersistence.Get(first.System).Group!;

@@ -55,6 +55,9 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     /// <summary>Whether an order to found has been sent to it since its start.</summary>
     public bool HasOrder { get; set; }
 
+    /// <summary>Whether its node has been ready after any turn.</summary>
+    public bool HasBeenReady { get; set; }
+
     public bool IsRunning => node.Role is not null;
 
     /// <summary>The ledger of its last start.</summary>
@@ -118,6 +121,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
         if (hasFounded && cluster.Settings.Founders == Founders.None && !HasOrder)
             throw new CheckFailed($"{Id} has founded a cluster without an order");
         _wasWrong |= IsWrong;
+        HasBeenReady |= _driver.Serving.IsReady;
         if (!_wasWrong && node.State?.Replay.Symptom is { } alarm)
             throw new CheckFailed($"{Id} raises an alarm: {alarm.Sentence}");
         if (_step is not { } step)

@@ -16,7 +16,7 @@ namespace Raft.Actors.Driver;
 /// </param>
 internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership?> change, long? expected = null)
 {
-    private CommandAnswer.Unknown? _veto;
+    private CommandAnswer.Unknown? _unknown;
 
     /// <summary>The members in the last request, or the current members if no request was necessary.</summary>
     public ChangeMembership? Members { get; private set; }
@@ -28,7 +28,7 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
     {
         end = null;
         var order = change(seen.Configuration);
-        if (order is null && _veto is null)
+        if (order is null && _unknown is null)
             end = new CommandAnswer.Refused("there is no such member");
         else if (order is null || (Reconfiguration.IsDone(seen.Configuration, order) && !AddsMember(order)))
         {
@@ -56,7 +56,7 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
     /// <summary>Whether another try makes sense after this answer.</summary>
     public bool IsOpen(CommandAnswer answer)
     {
-        _veto = answer as CommandAnswer.Unknown ?? _veto;
+        _unknown = answer as CommandAnswer.Unknown ?? _unknown;
         return answer is CommandAnswer.Busy or CommandAnswer.Unknown
             || (answer is CommandAnswer.MembersChanged && expected is null);
     }
@@ -65,5 +65,5 @@ internal sealed class MembershipCall(Func<ClusterConfiguration, ChangeMembership
     /// Returns the answer for the caller. If the outcome of an earlier try is unknown, the answer is unknown too.
     /// </summary>
     public CommandAnswer End(CommandAnswer last) =>
-        last is CommandAnswer.Committed or CommandAnswer.Refused ? last : _veto ?? last;
+        last is CommandAnswer.Committed or CommandAnswer.Refused ? last : _unknown ?? last;
 }

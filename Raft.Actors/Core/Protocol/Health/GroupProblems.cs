@@ -3,10 +3,7 @@ using System.Globalization;
 
 namespace Raft.Actors.Protocol;
 
-/// <summary>
-/// Derives the problems of a group from the status of its nodes. This is the only place that judges them: probes,
-/// health checks, metrics, <c>raft status</c> and the dashboard all select from its lists.
-/// </summary>
+/// <summary>Derives the problems of a group from the status of its nodes.</summary>
 /// <param name="Group">The name of an embedded group; null for the store.</param>
 /// <param name="MaxApplyLag">
 /// The store's limit for the entries that a node has not applied. With null, a node lags if it lacks what was committed
@@ -56,7 +53,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         {
             // Without a leader nobody watches the members, and nobody can remove one.
             const string advice = $"Start it, or check its log, its machine and the network. {Remedies.NoMajority}";
-            return Sorted(all.Select(problem => problem.Symptom.Sentence == ServingSymptoms.NoLeader
+            return Sorted(all.Select(problem => problem.Symptom is { Code: ProblemCode.NoLeader, Advice: null }
                     ? problem with
                     {
                         Symptom = problem.Symptom with { Member = null },
@@ -77,28 +74,6 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             && WithoutSpareVoter(members.Voters, leader.Node, all.ConvertAll(one => one.Symptom)) is { } bare)
             all.Add(remedies.For(bare));
         return Sorted(all.Where(problem => !IsExplained(problem, all)));
-    }
-
-    /// <summary>The problems that keep a node itself from serving. Those of other members never do.</summary>
-    public static IEnumerable<GroupProblem> Blocking(NodeId node, IEnumerable<GroupProblem> problems) =>
-        problems.Where(problem => problem.Member == node && problem.Code.StopsServing()).OrderBy(one => one.Code);
-
-    /// <summary>Why a node is not ready and what to do, as one paragraph; null if it is ready.</summary>
-    public static string? WhyNotReady(NodeId node, IReadOnlyList<GroupProblem> problems, bool withDetail = false)
-    {
-        if (Blocking(node, problems).FirstOrDefault() is not { } first)
-            return null;
-        // A slow disk alone leaves a node ready, because all members may have one. But it explains these.
-        if (first.Code is ProblemCode.CutOff or ProblemCode.MemberLagging or ProblemCode.MemberSilent
-            && problems.FirstOrDefault(one => one.Member == node && one.Code == ProblemCode.DiskSlow) is { } disk)
-            return $"{first.Message(withDetail)} {disk.Text(withDetail)}";
-        // Another history is the usual reason for these.
-        List<NodeId> others =
-            [.. problems.Where(one => one.Code == ProblemCode.OtherHistory).Select(one => one.Member!.Value)];
-        return others.Count > 0
-            && first.Code is ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.MemberNotAdded
-                ? $"{first.Message(withDetail)} {NodeStatus.HistoryAlarm(others)}"
-                : first.Text(withDetail);
     }
 
     /// <summary>

@@ -8,6 +8,7 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 internal enum ProblemCode
 {
+    WrongRelease,
     NodeStopped,
     Outvoted,
     Repairing,
@@ -30,6 +31,7 @@ internal enum ProblemCode
     ZoneSilent,
     MemberSilent,
     NoSpareVoter,
+    AwaitsRebuild,
     TooFewReplicas,
     PlacementBlocked,
     Starting,
@@ -71,7 +73,7 @@ internal static class ProblemCodes
 
     /// <summary>Whether requests fail now, or data is at risk, or the next failure stops the group.</summary>
     public static bool IsCritical(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
-        or ProblemCode.WrongSecret or ProblemCode.WrongCluster
+        or ProblemCode.WrongSecret or ProblemCode.WrongCluster or ProblemCode.WrongRelease
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
@@ -83,6 +85,10 @@ internal static class ProblemCodes
         or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
         or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
         or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging;
+
+    /// <summary>Whether a host with this problem is not ready, although it answers requests.</summary>
+    public static bool HaltsRollout(this ProblemCode code) =>
+        code is ProblemCode.WrongRelease or ProblemCode.AwaitsRebuild;
 
     /// <summary>Whether a node with this problem runs, and only seems silent because of a setting.</summary>
     public static bool IsMismatch(this ProblemCode code) => code is ProblemCode.WrongSecret or ProblemCode.WrongCluster;

@@ -38,13 +38,13 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     /// <summary>Adds the cure to a symptom.</summary>
     public GroupProblem For(Symptom symptom)
     {
-        if (PlacedSet is not null && symptom.Advice is null or [.., ':']
-            && InPlacedSet(symptom.Code, symptom.Member) is var (advice, order))
+        var isUsual = symptom.Advice is null || symptom.LeadsToCommand;
+        if (PlacedSet is not null && isUsual && InPlacedSet(symptom.Code, symptom.Member) is var (advice, order))
             return new(symptom, advice, order);
         var (remedy, command) = Of(symptom.Code, symptom.Member);
         return new GroupProblem(
             symptom, symptom.Advice ?? remedy,
-            command is null || symptom.Advice is [.., not ':'] ? null
+            command is null || !isUsual ? null
             : Group is null || command == Bootstrap ? $"raft {command}"
             : $"raft {command} --group {Group}");
     }
@@ -89,6 +89,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.ZoneSilent => (
             "Bring the zone back. If it is gone for good, give up each of its hosts with raft remove.", null),
         ProblemCode.TooFewReplicas => ("Start another host, or give one more memory or disk space.", null),
+        ProblemCode.WrongRelease => ("Deploy the release that ran it last.", null),
+        ProblemCode.AwaitsRebuild => ("Replace no other host until this one is ready.", null),
         ProblemCode.PlacementBlocked => ("Placement goes on by itself when that is corrected.", null),
         ProblemCode.WrongSecret => (
             "Give all nodes the same raft.secret, and restart those that you have changed. Remove no member.", null),

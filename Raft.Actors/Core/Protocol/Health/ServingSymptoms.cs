@@ -34,7 +34,7 @@ internal static class ServingSymptoms
         else if (serving.Has(Blockers.Repairing))
             yield return new(ProblemCode.Repairing, node, Repairing);
         if (CauseOf(serving) is var (code, sentence, advice))
-            yield return new(code, node, sentence) { Advice = advice };
+            yield return new(code, node, sentence) { Advice = advice, LeadsToCommand = code == ProblemCode.DiskLost };
     }
 
     private static (ProblemCode Code, string Sentence, string? Advice)? CauseOf(Serving serving)

@@ -23,11 +23,11 @@ internal sealed record Symptom(ProblemCode Code, NodeId? Member, string Sentence
             : value;
     }
 
-    /// <summary>
-    /// What to do, if the observer knows better than the code's usual remedy; otherwise null. The usual command follows
-    /// only if this ends with a colon.
-    /// </summary>
+    /// <summary>What to do, if the observer knows better than the code's usual remedy; otherwise null.</summary>
     public string? Advice { get; init; }
+
+    /// <summary>Whether the code's usual command follows that advice.</summary>
+    internal bool LeadsToCommand { get; init; }
 }
 
 /// <summary>A problem of a group, and its cure.</summary>

@@ -34,8 +34,10 @@ internal static class SymptomCodec
             }
         }
 
+        // In the format of the earlier releases, a final colon is the flag for a command.
+        var isFlagged = advice is [.., ':'];
         if (ProblemCodes.Find(code) is { } known && symptoms.Count < Symptom.MaxInStatus)
-            symptoms.Add(new Symptom(known, member, sentence) { Detail = detail, Advice = advice });
+            symptoms.Add(new(known, member, sentence) { Detail = detail, Advice = advice, LeadsToCommand = isFlagged });
     }
 
     // The message of an exception can have half of a surrogate pair.

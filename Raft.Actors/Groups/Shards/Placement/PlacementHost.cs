@@ -95,6 +95,7 @@ internal sealed class PlacementHost(
             _unserved.Keep(set.Shards.Where(one => locations[one.Index] is { IsSetFounded: true, IsServed: false })
             .Select(one => one.Index), now, settings.ReportLife);
         var notRebuilt = set.IsFounded ? _gate.Awaited(set, own) : [];
+        var summary = problems.Summary();
         _record.AwaitsRebuild = _gate.AwaitsRebuild;
         return new(set, plan, Complete(report, set))
         {
@@ -102,11 +103,10 @@ internal sealed class PlacementHost(
             Unsaved = _record.IsPlaced && !ReferenceEquals(_saved, _record.Current) ? _record.Current : null,
             Locations = locations,
             Symptoms = [.. set.Shards.Select(SymptomsOf)],
-            Summary = problems.Summary(),
+            Summary = summary,
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
             IsHolding = Own(set, own, NodeStage.Waiting).Any(one => IsHeld(set, one, own)),
-            NotRebuilt = notRebuilt,
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
@@ -115,7 +115,12 @@ internal sealed class PlacementHost(
         static int Index(ShardView shard) => shard.Index;
         bool IsOwnToGive(PlacementStep step) => !step.IsQueued && set.Shards[step.Shard].Leader == settings.Node;
         Symptom[] SymptomsOf(ShardView one) =>
-            problems.Of(one, locations[one.Index].IsElsewhere, down.Contains(one.Index));
+        [
+            .. problems.Of(one, locations[one.Index].IsElsewhere, down.Contains(one.Index)),
+            .. problems.OfOwnHost(
+                one, own.Replicas[one.Index], locations[one.Index].IsElsewhere,
+                notRebuilt.Contains(one.Index) ? summary : null),
+        ];
     }
 
     private static IEnumerable<ShardView> Own(SetView set, HostFacts own, params NodeStage[] stages) =>

@@ -35,6 +35,20 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         .. shard.Index == 0 ? OfSet() : [],
     ];
 
+    /// <summary>Why a rollout must halt at this host. It has the summary if the host waits for this shard.</summary>
+    public IEnumerable<Symptom> OfOwnHost(ShardView shard, OwnReplica own, bool isElsewhere, string? summary)
+    {
+        if (isElsewhere ? set.LacksClass(set.Self, shard) : own.Stop == StopCause.WrongRelease)
+            yield return new(
+                ProblemCode.WrongRelease, set.Self.Node,
+                "The host's release cannot run the shard, because it is too old or has deleted the shard's class.");
+        if (summary is not null)
+            yield return new(
+                ProblemCode.AwaitsRebuild, set.Self.Node,
+                "The host has started empty or with an earlier folder, and waits until all replicas of the shard "
+                + $"work. Placement: {summary}.");
+    }
+
     /// <summary>What placement does or waits for, as a sentence without a full stop.</summary>
     public string Summary()
     {
@@ -138,6 +152,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
             {
                 Advice = "Start the hosts that are down. If an order to found was interrupted, repeat it. If the "
                     + "shard's data is lost, or was left out of a restore, restore it:",
+                LeadsToCommand = true,
             }
             : new(
                 ProblemCode.ShardMissing, null,

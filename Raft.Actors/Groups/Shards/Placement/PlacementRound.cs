@@ -33,9 +33,6 @@ internal sealed record PlacementRound(SetView View, PlacementPlan Plan, HostRepo
     /// <summary>Whether a restored or recovered node waits for the other hosts, which can take an operator.</summary>
     public required bool IsHolding { get; init; }
 
-    /// <summary>The shards for which this host is not ready yet: see <see cref="StartGate"/>.</summary>
-    public required IReadOnlyList<int> NotRebuilt { get; init; }
-
     /// <summary>
     /// The shards whose nodes must stop and keep their data, because a later history has replaced it.
     /// </summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 
@@ -27,7 +28,7 @@ public sealed class LeftoverReplicaSpecs
         cluster.Advance(TimeSpan.FromSeconds(5));
 
         Assert.IsType<MissingClassException>(shards[0].Stopped.Exception?.InnerException?.GetBaseException());
-        var ready = cluster.Wait(cluster.Start(() => ShardsHealth.Ready(shards)));
+        var ready = cluster.Wait(cluster.Start(() => NodeChecks.Of(HealthProbe.Ready, shards)));
         Assert.Equal(HealthStatus.Degraded, ready.Status);
         Assert.Contains("cafe-1: The node has failed", ready.Description);
     }

@@ -156,16 +156,6 @@ public sealed class HostedShardsSpecs : IDisposable
         await host.StopAsync();
     }
 
-    [Theory]
-    [InlineData((int)Blockers.NoLeader, 59, true)]
-    [InlineData((int)Blockers.NoLeader, 61, false)]
-    [InlineData((int)(Blockers.NotReplayed | Blockers.Behind), 3600, true)]
-    [InlineData((int)(Blockers.OtherDisk | Blockers.Behind), 61, false)]
-    [InlineData((int)Blockers.Repairing, 0, false)]
-    public void It_waits_for_a_shard_that_gets_data_and_only_for_a_minute_for_others(
-        int blockers, int seconds, bool waits) =>
-        Assert.Equal(waits, ShardsHealth.IsCatchingUp(new((Blockers)blockers), TimeSpan.FromSeconds(seconds)));
-
     [Fact]
     public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (bank, account) =>
     {

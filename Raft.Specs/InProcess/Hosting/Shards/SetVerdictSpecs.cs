@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
@@ -43,12 +44,9 @@ public sealed class SetVerdictSpecs : IDisposable
         _cluster.Advance(TimeSpan.FromSeconds(seconds));
 
         var shards = RaftGroups.Get(_cluster.Nodes[0].System).ShardsOf("cafe");
-        Assert.Equal(
-            (live, ready, serving),
-            (ShardsHealth.Live(shards).Status, Ask(ShardsHealth.Ready), Ask(ShardsHealth.Serving)));
+        Assert.Equal((live, ready, serving), (Ask(HealthProbe.Live), Ask(HealthProbe.Ready), Ask(HealthProbe.Serving)));
 
-        HealthStatus Ask(Func<IReadOnlyList<RaftGroup>, Task<HealthCheckResult>> check) =>
-            _cluster.Wait(_cluster.Start(() => check(shards))).Status;
+        HealthStatus Ask(HealthProbe probe) => _cluster.Wait(_cluster.Start(() => NodeChecks.Of(probe, shards))).Status;
     }
 
     private void Cause(string happened, TestNode host)

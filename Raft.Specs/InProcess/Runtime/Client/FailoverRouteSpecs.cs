@@ -234,7 +234,7 @@ public sealed class FailoverRouteSpecs : IDisposable
 
         (HealthStatus, HealthStatus) ReadyAndServing() => (
             NodeChecks.Ready(own.Group()).Status,
-            _cluster.Wait(_cluster.Start(() => ServingHealth.Of(own.Group()))).Status);
+            _cluster.Wait(_cluster.Start(() => NodeChecks.Of(HealthProbe.Serving, [own.Group()], false))).Status);
     }
 
     private static Task<int> Send(IRaftClient<Diary> client, string text) => client.Send(new Write(text));

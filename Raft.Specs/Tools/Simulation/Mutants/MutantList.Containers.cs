@@ -226,7 +226,7 @@ internal static partial class MutantList
         new("tries again although the caller expects another configuration", nameof(MembershipCall),
             "answer is CommandAnswer.MembersChanged && expected is null", "answer is CommandAnswer.MembersChanged"),
         new("a membership change in doubt ends as not committed", nameof(MembershipCall),
-            "? last : _veto ?? last", "? last : last") { Spec = nameof(MembershipCallSpecs) },
+            "? last : _unknown ?? last", "? last : last") { Spec = nameof(MembershipCallSpecs) },
         new("deletes events once and never again", nameof(EventCleaner),
             "_isDeleting = false;\n            Step();", "Step();") { Spec = nameof(SnapshotDeletionSpecs) },
         new("every answer leaves its call in doubt", nameof(PendingCall), "Unanswered--", "_ = Unanswered"),

@@ -34,6 +34,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
     /// <summary>More about a node that runs; otherwise null.</summary>
     public ReplicaFacts? Facts { get; private init; }
 
+    /// <summary>Why it has stopped, or null.</summary>
+    public StopCause? Stop { get; init; }
+
     /// <summary>Whether it has read a disk with nothing of the shard on it.</summary>
     public bool IsBlank => Stage is NodeStage.Waiting or NodeStage.Running
         && LastIndex == 0 && History == 0 && Members.Members.IsEmpty;

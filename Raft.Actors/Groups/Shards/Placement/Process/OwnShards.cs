@@ -53,6 +53,7 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         // A replica that arrives later must not make its host unready while it catches up.
         if (known.IsBlank)
             link.Health.HasCaughtUp = true;
-        return stage == NodeStage.Running ? known : new(stage, known.Members, known.LastIndex, known.History);
+        return stage == NodeStage.Running ? known
+            : new(stage, known.Members, known.LastIndex, known.History) { Stop = group.Own.StopCause };
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.Groups.Shards.Placement;
@@ -63,7 +64,7 @@ public sealed class PlacedDisasterSpecs
         {
             await bank.Start(2);
             await Wait.For(
-                "it is ready", () => ShardsHealth.Ready(bank.ShardsOf(2).Groups),
+                "it is ready", () => NodeChecks.Of(HealthProbe.Ready, bank.ShardsOf(2).Groups),
                 health => health.Status != HealthStatus.Unhealthy);
         }
     }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.InProcess.Groups.Shards.Placement;
@@ -90,12 +91,12 @@ public sealed class PlacedReleaseSpecs
         isFirst = false;
         await hosts.Start(0);
         await Wait.Until("only the unused shard runs", () =>
-            Shard(1).Stopped.IsCompleted && Shard(2).Link.Serving.IsReady);
+            Shard(1).Problems().Count > 1 && Shard(1).Stopped.IsCompleted && Shard(2).Link.Serving.IsReady);
 
-        var ready = await ShardsHealth.Ready([Shard(1), Shard(2)]);
+        var ready = await NodeChecks.Of(HealthProbe.Ready, [Shard(1), Shard(2)]);
         Assert.Equal(HealthStatus.Unhealthy, ready.Status);
-        Assert.StartsWith("This release cannot run bank-1", ready.Description);
-        Assert.Equal(HealthStatus.Degraded, ShardsHealth.Live([Shard(1), Shard(2)]).Status);
+        Assert.Contains("wrong-release", (string[])ready.Data["problems"]);
+        Assert.Equal(HealthStatus.Degraded, (await NodeChecks.Of(HealthProbe.Live, [Shard(1), Shard(2)])).Status);
 
         RaftGroup Shard(int number) => RaftGroups.Get(hosts.SystemOf(0)).Latest($"bank-{number}")!;
     }
@@ -118,13 +119,15 @@ public sealed class PlacedReleaseSpecs
         hasClass = false;
         await hosts.Add(3);
         await hosts.Reports("The release on n3 is too old for another replica or has deleted its class");
-        Assert.StartsWith("This release cannot run bank-1", (await ShardsHealth.Ready([ShardOn(3)])).Description);
+        var ready = await NodeChecks.Of(HealthProbe.Ready, [ShardOn(3)]);
+        Assert.Equal(HealthStatus.Unhealthy, ready.Status);
+        Assert.Contains("bank-1: The host's release cannot run the shard", ready.Description);
         Assert.Equal([0, 1, 2], hosts.HostsOf(0));
 
         await hosts.Stop(2);
         await hosts.Add(2);
         Assert.True(ShardOn(2).Stopped.IsFaulted);
-        await Wait.Until("another member serves", () => ServingHealth.ReachesMajority(ShardOn(2)));
+        await Wait.Until("another member serves", () => NodeChecks.ReachesMajority(ShardOn(2)));
 
         RaftGroup ShardOn(int host) => RaftGroups.Get(hosts.SystemOf(host)).Latest("bank-1")!;
     }

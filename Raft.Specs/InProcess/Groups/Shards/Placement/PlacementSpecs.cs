@@ -7,6 +7,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Shop;
 
 namespace Raft.Specs.InProcess.Groups.Shards.Placement;
@@ -72,7 +73,7 @@ public sealed class PlacementSpecs
         bank.Settings["autopilot:stabilisation"] = "300s";
         await bank.Start(2);
         await bank.Balances(host: 2);
-        var health = await ShardsHealth.Ready(bank.ShardsOf(2).Groups);
+        var health = await NodeChecks.Of(HealthProbe.Ready, bank.ShardsOf(2).Groups);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.StartsWith("This host has started empty", health.Description);
 
@@ -83,7 +84,7 @@ public sealed class PlacementSpecs
             bank.Seed = bank.Running.First();
             await bank.Start(host);
             await Wait.Until("the host is ready", async () =>
-                (await ShardsHealth.Ready(bank.ShardsOf(host).Groups)).Status != HealthStatus.Unhealthy);
+                (await NodeChecks.Of(HealthProbe.Ready, bank.ShardsOf(host).Groups)).Status != HealthStatus.Unhealthy);
             Assert.Equal(2, bank.ReplicasOn(host));
         }
 

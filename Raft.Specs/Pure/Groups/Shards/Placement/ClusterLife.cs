@@ -150,13 +150,9 @@ internal sealed class ClusterLife(PlacedWorld world, PlacedChecks checks, Placed
     /// <summary>A rollout replaces the next machine as soon as this one is ready.</summary>
     private void AwaitReady(PlacedProcess host, IEnumerable<int> shards)
     {
-        world.Await($"{host.Id} to be ready", () =>
-            host.Latest is { View.IsFounded: true, NotRebuilt: [] } && checks.Shards.All(Serves) ? null : "it waits");
+        world.Await($"{host.Id} to be ready", host.WhyNotReady);
         foreach (var shard in shards.Where(shard => checks.CopiesOf(shard) < PlacedWorld.Replicas))
             throw new CheckFailed($"{host.Id} is ready before shard {shard + 1} is rebuilt");
-
-        bool Serves(int shard) => host.LocationOf(shard).IsElsewhere
-            || host.Replicas[shard].Server is { IsRunning: true, Status.Serving.IsReady: true };
     }
 
     private void LoseZone() => Calmly(() =>

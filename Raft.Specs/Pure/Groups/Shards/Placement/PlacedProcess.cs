@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
@@ -59,6 +60,11 @@ internal sealed class PlacedProcess
     public bool HasBadRelease { get; set; }
 
     public ShardLocation LocationOf(int shard) => Latest?.Locations[shard] ?? ShardLocation.Unknown;
+
+    /// <summary>The description of its check <c>ready</c> if that fails, or null.</summary>
+    public string? WhyNotReady() =>
+        HostHealth.Of(HealthProbe.Ready, IsUp ? [.. Replicas.Select(one => one.Facts())] : [])
+            is { Status: HealthStatus.Unhealthy } verdict ? verdict.Description : null;
 
     public void Boot()
     {

@@ -15,6 +15,7 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
 {
     private ReplicaSteps _steps = new();
     private OwnReplica _idle = new(NodeStage.Stopped, ClusterConfiguration.Empty);
+    private TimeSpan? _bootedAt;                // null once it has been empty: a later replica is no part of the start
     private bool _hasTombstone;
     private bool _isReleasing;
 
@@ -29,8 +30,25 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         ? OwnReplica.Of(ReplicaFacts.Of(server.Node.State!, server.Status))
         : _idle;
 
+    /// <summary>What a health check would collect.</summary>
+    public HealthFacts Facts()
+    {
+        var (location, judge) = (host.LocationOf(shard), new GroupProblems($"bank-{shard + 1}"));
+        var status = server.IsRunning ? server.Status : NodeStatus.Unstarted(host.Id);
+        var (stop, placed) = (Describe().Stop, host.Latest?.Symptoms[shard] ?? []);
+        Symptom[] ended = stop is null ? [] : [new(ProblemCode.NodeStopped, host.Id, "The node has stopped.")];
+        var problems = location.IsElsewhere
+            ? judge.Of(placed, location.Entry?.Members ?? ClusterConfiguration.Empty)
+            : judge.Of(status with { Symptoms = [.. status.Symptoms, .. placed, .. ended] });
+        return new(
+            host.Id, problems, Shard: judge.Group, Serving: status.Serving, Stop: stop,
+            StartingFor: server.HasBeenReady ? null : world.Now - _bootedAt, IsElsewhere: location.IsElsewhere,
+            OthersServe: location is { IsElsewhere: true, IsServed: true });
+    }
+
     public void Boot()
     {
+        (_bootedAt, server.HasBeenReady) = (world.Now, false);
         (_steps, _isReleasing) = (new(), false);
         StartNode();
     }
@@ -142,6 +160,7 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
                 : host.HasBadRelease && ledger.Log.LastIndex > 0 ? NodeStage.Refused
                 : NodeStage.Waiting;
             _idle = new(stage, ledger.Configuration, ledger.Log.LastIndex, ledger.History?.Id ?? 0);
+            _bootedAt = _idle.IsBlank ? null : _bootedAt;
         });
     }
 

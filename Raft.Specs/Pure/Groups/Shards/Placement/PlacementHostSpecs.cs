@@ -68,7 +68,7 @@ public sealed class PlacementHostSpecs
     {
         var (set, host) = Start(new SetSketch("abcde", voters, "abc"), 'd');
         var empty = new OwnReplica(NodeStage.Running, ClusterConfiguration.Empty);
-        Assert.All(Rounds(30, set, host, empty), round => Assert.Equal([0], round.NotRebuilt));
+        Assert.All(Rounds(30, set, host, empty), round => Assert.Equal([0], NotRebuilt(round)));
 
         Assert.Equal([0], After("ab"));
         Assert.Empty(After("abc"));
@@ -78,7 +78,7 @@ public sealed class PlacementHostSpecs
         {
             var later = new SetSketch("abcde", next, "abc");
             later.Entries[0] = later.Entries[0] with { Index = _seconds };
-            return Rounds(1, later, host, empty)[0].NotRebuilt;
+            return NotRebuilt(Rounds(1, later, host, empty)[0]);
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class PlacementHostSpecs
 
         var round = Rounds(20, set, host, new(NodeStage.Running, ClusterConfiguration.Empty), cluster: "e:1")[^1];
 
-        Assert.Equal([0], round.NotRebuilt);
+        Assert.Equal([0], NotRebuilt(round));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class PlacementHostSpecs
 
         host = new(set.SettingsOf('d'), stored, 1, TimeSpan.Zero);
 
-        Assert.Equal([0], Rounds(1, set, host, withData)[0].NotRebuilt);
+        Assert.Equal([0], NotRebuilt(Rounds(1, set, host, withData)[0]));
         var rebuilt = new SetSketch("abcde", "abc");
         rebuilt.Entries[0] = rebuilt.Entries[0] with { Index = 5 };
         Assert.False(Rounds(1, rebuilt, host, withData)[0].Unsaved!.AwaitsRebuild);
@@ -353,6 +353,12 @@ public sealed class PlacementHostSpecs
 
     private static (SetSketch, PlacementHost) Start(SetSketch set, char self) =>
         (set, new PlacementHost(set.SettingsOf(self), null, self, TimeSpan.Zero));
+
+    private static List<int> NotRebuilt(PlacementRound round) =>
+    [
+        .. round.Symptoms.Index().Where(shard => shard.Item.Any(one => one.Code == ProblemCode.AwaitsRebuild))
+            .Select(shard => shard.Index),
+    ];
 
     private static PlacementRound LateRound(PlacementHost host, params string[] cluster) =>
         host.Round(new([Restored], cluster, default, null, 0, 0), TimeSpan.FromHours(1));

@@ -1,0 +1,99 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>The questions that a host answers about its health. They are the tags of its health checks.</summary>
+internal enum HealthProbe { Live, Ready, Serving }
+
+/// <summary>
+/// Decides a host's health. Probes, <c>raft status</c>, metrics and the simulation only collect the facts for it. The
+/// reasons of a verdict are the problem codes in its <c>Data["problems"]</c>.
+/// </summary>
+internal static class HostHealth
+{
+    private const int MostDescribed = 3;
+
+    /// <summary>How long a starting host waits for a shard that gets no data, for example without a leader.</summary>
+    private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The verdict on one group, or on all shards of a set. A problem of some shards only degrades a host: a command
+    /// that throws or blocks does so on each host, and the other shards must not lose their traffic for that.
+    /// </summary>
+    public static HealthCheckResult Of(HealthProbe probe, params IReadOnlyList<HealthFacts> nodes)
+    {
+        if (nodes.Count == 0)
+            return new(Unhealthy, "the node has not started", data: DataOf([ProblemCode.Starting]));
+        var unwell = (from node in nodes
+                      let verdict = OfNode(probe, node)
+                      where verdict.Status != Healthy
+                      let failsHost = (verdict.Status == Unhealthy && FailsHost(node))
+                          || (probe == HealthProbe.Ready && node.Problems.Any(one => one.Code.HaltsRollout()))
+                      orderby !failsHost, verdict.Status
+                      select (Node: node, verdict.Status, verdict.Why, FailsHost: failsHost)).ToList();
+        var status = unwell.Count == 0 ? Healthy
+            : unwell[0].FailsHost || unwell.Count(one => one.Status == Unhealthy) == nodes.Count ? Unhealthy
+            : Degraded;
+        var why = nodes is [{ Shard: null } only] ? OfNode(probe, only).Why : string.Join("; ", unwell
+            .Take(MostDescribed).Select(one => $"{one.Node.Shard}: {one.Why}")
+            .Prepend($"{nodes.Count - unwell.Count} of {nodes.Count} shards are healthy"));
+        var codes = unwell.SelectMany(
+            one => one.Node.Problems.Select(problem => problem.Code).DefaultIfEmpty(ProblemCode.NoLeader));
+        return new(status, why, data: status == Healthy ? null : DataOf(codes));
+    }
+
+    /// <summary>Why a node is not ready and what to do, without text that quotes the state; or null.</summary>
+    public static string? WhyNotReady(NodeId node, IReadOnlyList<GroupProblem> problems) =>
+        Of(HealthProbe.Ready, new HealthFacts(node, problems)) is { Status: Unhealthy } no ? no.Description : null;
+
+    private static (HealthStatus Status, string? Why) OfNode(HealthProbe probe, HealthFacts node)
+    {
+        var problems = node.Problems.Where(one => probe == HealthProbe.Ready || !one.Code.HaltsRollout()).ToList();
+        var all = problems.Count == 0 ? null : string.Join("; ", problems.Take(MostDescribed).Select(one =>
+            (one.Member is { } other && other != node.Node ? $"{other}: " : "") + one.Text(node.ShowsDetails)));
+        return (probe, node, WhyBlocked(node)) switch
+        {
+            (HealthProbe.Live, { Stop: null } or { IsElsewhere: true }, _) => (Healthy, null),
+            (_, { IsElsewhere: true, OthersServe: true }, _) => (all is null ? Healthy : Degraded, all),
+            (_, { IsElsewhere: true }, _) => (Unhealthy, all ?? "this host is no member, and finds no leader"),
+            (_, _, null) when all is null => (Healthy, $"{node.Leader?.Value ?? "Another node"} is the leader"),
+            (_, _, null) => (probe == HealthProbe.Serving ? Healthy : Degraded, all),
+            (_, { IsNewBesideHistory: true }, var why) => (Degraded, why),
+            (HealthProbe.Serving, { OthersServe: true }, var why) =>
+                (Degraded, $"Another member serves in place of this process's node: {why}"),
+            (_, { Stop: null, Autopilot: { } autopilot }, var why) when node.Serving.Has(Blockers.NoLeader) =>
+                (Unhealthy, $"{why} Autopilot: {autopilot}"),
+            (_, _, var why) => (Unhealthy, why),
+        };
+    }
+
+    /// <summary>Describes the first problem that keeps a node from serving. Those of other members never do.</summary>
+    private static string? WhyBlocked(HealthFacts node)
+    {
+        var own = node.Problems.Where(one => one.Member == node.Node).ToList();
+        List<NodeId> foreign =
+            [.. node.Problems.Where(one => one.Code == ProblemCode.OtherHistory).Select(one => one.Member!.Value)];
+        return own.Where(one => one.Code.StopsServing()).MinBy(one => one.Code) switch
+        {
+            // A slow disk alone leaves a node ready, because all members may have one. But it explains these.
+            { Code: ProblemCode.CutOff or ProblemCode.MemberLagging or ProblemCode.MemberSilent } first
+                when own.Find(one => one.Code == ProblemCode.DiskSlow) is { } disk =>
+                $"{first.Message(node.ShowsDetails)} {disk.Text(node.ShowsDetails)}",
+            // Another history is the usual reason for these.
+            { Code: ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.MemberNotAdded } first
+                when foreign.Count > 0 => $"{first.Message(node.ShowsDetails)} {NodeStatus.HistoryAlarm(foreign)}",
+            var first => first?.Text(node.ShowsDetails),
+        };
+    }
+
+    /// <summary>Whether a shard that does not serve takes its whole host out of service.</summary>
+    private static bool FailsHost(HealthFacts node) => node.Stop is not null
+        ? node.Stop == StopCause.Storage
+        : node is { IsElsewhere: false, StartingFor: { } age, Serving: var serving }
+            && !serving.Has(Blockers.Diverged | Blockers.Repairing)
+            && (age < LongestStart || (serving.Has(Blockers.Behind) && !serving.IsStalled));
+
+    private static Dictionary<string, object> DataOf(IEnumerable<ProblemCode> codes) =>
+        new() { ["problems"] = codes.Distinct().Select(code => code.Name()).ToArray() };
+}
