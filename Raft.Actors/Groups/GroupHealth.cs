@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Client;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 
@@ -37,12 +38,12 @@ internal static class GroupHealth
     /// The problems, the most severe first. A placed shard on other hosts has those that they report.
     /// </summary>
     public static IReadOnlyList<GroupProblem> Problems(this RaftGroup group) =>
-        group.Own.IsPlacedElsewhere ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
+        group.Own.Location is { IsElsewhere: true } ? group.ProblemsElsewhere() : group.Judge.Of(group.KnownStatus());
 
     /// <summary>The facts about a group, or about one shard as a part of its set.</summary>
     public static HealthFacts Facts(this RaftGroup group, bool asShard)
     {
-        var (link, isElsewhere) = (group.Link, asShard && group.Own.IsElsewhere);
+        var (link, isElsewhere) = (group.Link, asShard && group.Own.State == ReplicaState.Elsewhere);
         var problems = isElsewhere ? group.ProblemsElsewhere() : group.Problems();
         var isServed = group.Own.Location?.IsServed ?? problems.All(one => one.Code != ProblemCode.ShardMissing);
         return new(

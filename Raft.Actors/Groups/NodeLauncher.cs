@@ -5,6 +5,7 @@ using Akka.Event;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
+using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
@@ -78,8 +79,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     }
 
     /// <summary>Starts the node that follows the last one of its group. No two calls run at the same time.</summary>
-    public RaftGroup Start(
-        NodeRecipe recipe, NodeSetup setup, RaftGroup? last, IEnumerable<ClusterConfiguration> neighbours)
+    public RaftGroup Start(NodeRecipe recipe, NodeSetup setup, RaftGroup? last, ShardSet? set)
     {
         var settings = recipe.Settings;
         Keyring.Of(system).Adopt(settings.Secret);
@@ -94,6 +94,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         setup = setup with { Settings = setup.Settings with { Plan = plan } };
         var time = SystemTime.Of(system);
         var certificates = Remoting.PeerSecurity.Of(system).Watch(settings.Node);
+        var (neighbours, placement) = (set?.Neighbours(settings) ?? [], set?.SymptomsOf(recipe.Shard!));
         var link = new NodeLink(time)
         {
             Factory = FactoryOf(setup.Group, settings, setup.Machine),
@@ -101,7 +102,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Shard = setup.Settings.Shard,
             Location = setup.Settings.Location,
             Release = recipe.Release,
-            Health = new(time) { Certificates = recipe.Certificates ?? certificates },
+            Health = new(time) { Certificates = recipe.Certificates ?? certificates, Placement = placement },
             ListData = ListData,
         };
         link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting

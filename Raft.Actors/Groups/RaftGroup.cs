@@ -27,6 +27,7 @@ public sealed class RaftGroup : IClientSource
         Settings = recipe.Settings;
         Client = client;
         Local = local;
+        Set = RaftGroups.Get(system).SetOf(recipe.Shard?.Name);
         Judge = recipe.Judge ?? new GroupProblems(Name) { PlacedSet = Placed?.Settings.Set };
         Journal = recipe.Journal?.Invoke(this);
         ShutdownTransferLimit = recipe.TransferLimit ?? TimeSpan.Zero;
@@ -66,7 +67,7 @@ public sealed class RaftGroup : IClientSource
     /// <summary>
     /// The present action of autopilot, or what it waits for, as a sentence; null if <c>raft.autopilot</c> is off.
     /// </summary>
-    public string? Autopilot { get; internal set; }
+    public string? Autopilot { get => Placed?.Latest?.Summary ?? field; internal set; }
 
     /// <summary>The actor system of the node.</summary>
     public ActorSystem System { get; }
@@ -98,8 +99,11 @@ public sealed class RaftGroup : IClientSource
     /// <summary>The settings of autopilot; null if it is off.</summary>
     internal Actors.Autopilot.AutopilotSettings? AutopilotSettings { get; set; }
 
+    /// <summary>The set of a shard, or null.</summary>
+    internal ShardSet? Set { get; }
+
     /// <summary>The placement of its set, or null.</summary>
-    internal Placement.PlacedSet? Placed => RaftGroups.Get(System).PlacementOf(Link.Shard?.Name);
+    internal Placement.PlacedSet? Placed => Set?.Placed;
 
     /// <summary>The shard in the latest round of that placement, or null.</summary>
     internal Placement.ShardView? PlacedShard => Placed?.Latest?.View.Shards[Link.Shard!.Index];

@@ -9,7 +9,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
-using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
@@ -43,22 +42,18 @@ public sealed class RaftGroupsExtension : IExtension
 
     private readonly ExtendedActorSystem _system;
     private readonly NodeLauncher _launcher;
-    private readonly ShardCounts _counts;
-    private readonly EmptyShardFacts _doubts;
     private readonly Lazy<ShardKeeper> _keeper;
     private readonly DestroyedGroups _destroyed = new();
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, PlacedSet> _placed = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _watched = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ShardSet> _sets = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
     internal RaftGroupsExtension(ExtendedActorSystem system)
     {
-        (_system, _launcher, _counts) = (system, new(system), new(system));
+        (_system, _launcher) = (system, new(system));
         _keeper = new(() => new(system, Latest));
-        _doubts = new EmptyShardFacts(system, _groups.ContainsKey);
         SystemDefaults.AddTo(system);
         Remoting.ConnectionCheck.Start(system);
         LostMessages.Watch(system);
@@ -102,12 +97,8 @@ public sealed class RaftGroupsExtension : IExtension
     /// <summary>Carries out this process's part when one shard is restored.</summary>
     internal ShardKeeper Keeper => _keeper.Value;
 
-    /// <summary>The last node of each shard with a common name, in their order.</summary>
-    internal List<RaftGroup> ShardsOf(string name) =>
-        [.. All.Where(group => group.Link.Shard?.Name == name).OrderBy(group => group.Link.Shard!.Index)];
-
-    /// <summary>The placement of a set; null if it has none, or has not started.</summary>
-    internal PlacedSet? PlacementOf(string? set) => set is null ? null : _placed.GetValueOrDefault(set);
+    /// <summary>The set with a name; null if none of its shards has started.</summary>
+    internal ShardSet? SetOf(string? name) => name is null ? null : _sets.GetValueOrDefault(name);
 
     /// <summary>The way of a typed client to a group that has been started.</summary>
     internal ClientRoute RouteTo(string group)
@@ -200,8 +191,7 @@ public sealed class RaftGroupsExtension : IExtension
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         var shards = ShardPlace.All(name, count).ToList();
         shards.ForEach(shard => CheckIsFree(shard.Group));
-        var barrier = new ReplayBarrier(count, Timing.SystemTime.Of(_system));
-        return shards.ConvertAll(shard => Start(new NodeRecipe(shard.Group, settings, machine, Shard: shard), barrier));
+        return shards.ConvertAll(shard => Start(new(shard.Group, settings, machine, Shard: shard), startsAll: true));
     }
 
     /// <summary>
@@ -253,8 +243,8 @@ public sealed class RaftGroupsExtension : IExtension
 
     /// <summary>Starts a node, as <see cref="Start(string, RaftSettings, Func{IStateMachine})"/> does.</summary>
     /// <param name="recipe">The node's recipe.</param>
-    /// <param name="barrier">Only for this start, so that an earlier refusal does not stop a restored shard.</param>
-    internal RaftGroup Start(NodeRecipe recipe, ReplayBarrier? barrier = null)
+    /// <param name="startsAll">Whether all shards of its set start now, in their order.</param>
+    internal RaftGroup Start(NodeRecipe recipe, bool startsAll = false)
     {
         var (name, settings) = (recipe.Group, recipe.Settings);
         CheckIsFree(name);
@@ -267,25 +257,17 @@ public sealed class RaftGroupsExtension : IExtension
             TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };
         var setup = _launcher.SetupOf(recipe, autopilot);
-        if (recipe.Shard is { } shard)
-            setup = setup with { Permit = PermitOf(shard, settings) };
-        setup = barrier?.AddTo(setup) ?? setup;
+        var set = recipe.Shard is { } shard ? _sets.GetOrAdd(shard.Name, named => new(_system, named)) : null;
+        setup = set?.AddTo(setup, settings, autopilot, startsAll) ?? SetFolder.AddToGroup(setup, _system);
         lock (_starts)
         {
             CheckIsFree(name);
-            var placed = recipe.Shard is { } any && settings.Replicas > 0
-                ? _placed.GetOrAdd(any.Name, _ => new(_system, any, settings, autopilot))
-                : null;
-            setup = _doubts.AddTo(placed?.AddTo(setup) ?? setup);
-            var group = _launcher.Start(recipe, setup, Latest(name), NeighboursOf(recipe.Shard, settings));
-            _groups[name] = group;
-            _ = barrier?.Watch(group);
-            if (recipe.Shard is not null)
+            var group = _groups[name] = _launcher.Start(recipe, setup, Latest(name), set);
+            if (startsAll)
+                _ = set?.Barrier!.Watch(group);
+            if (set is not null)
                 _ = Keeper;                     // from now on it takes the orders of other hosts
-            if (placed is null && recipe.Shard is { Name: var set } && _system.Provider.DefaultAddress.HasGlobalScope
-                && _watched.Add(set))
-                _system.ActorOf(Props.Create(() => new GuestWatch(set)));
-            if (placed is not null)
+            if (set?.Placed is { } placed)
                 group.AutopilotSettings = placed.Autopilot;
             else if (autopilot is not null)
                 _launcher.StartAutopilot(group, autopilot);
@@ -298,15 +280,6 @@ public sealed class RaftGroupsExtension : IExtension
 
     private RaftSettings Settings() => RaftSettings.Create(Config.GetConfig("raft"));
 
-    private IEnumerable<ClusterConfiguration> NeighboursOf(ShardPlace? shard, RaftSettings settings)
-    {
-        if (shard is null)
-            yield break;
-        yield return settings.ListedMembers;
-        foreach (var group in ShardsOf(shard.Name))
-            yield return group.Link.Members ?? ClusterConfiguration.Empty;
-    }
-
     private void CheckIsFree(string group)
     {
         if (!NodeId.IsValid(group))
@@ -317,12 +290,6 @@ public sealed class RaftGroupsExtension : IExtension
         if (_deleting.ContainsKey(group))
             throw new InvalidOperationException($"the replica of the group {group} is being deleted");
     }
-
-    private Task PermitOf(ShardPlace shard, RaftSettings settings) =>
-        _groups.Values.Where(group => !group.Stopped.IsCompleted).Select(group => group.Link.Shard)
-            .FirstOrDefault(other => other?.Name == shard.Name && other.Differs(shard.Count)) is { } running
-            ? throw ShardCounts.Refusal(shard, running.Count)
-            : _counts.Permit(shard, settings);
 
     private async Task<bool> DeleteReplica(
         string group, RaftSettings? settings, (RaftClient?, TimeSpan)? ask, CancellationToken cancel)

@@ -41,9 +41,6 @@ internal sealed class HostedGroup(
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
 
-    /// <summary>Where a shard waits for the others of its set, or null.</summary>
-    public ReplayBarrier? Barrier { get; init; }
-
     /// <summary>For a shard whose typed machine has been created: its requests, for any client.</summary>
     public Func<RaftClient, TypedRequests>? Requests { get; private set; }
 
@@ -66,7 +63,7 @@ internal sealed class HostedGroup(
     {
         var end = await Task.WhenAny(_group!.Link.Started, _group.Stopped, _group.Placed?.WhenHolding ?? _group.Stopped)
             .ConfigureAwait(false);
-        if (!_group.Link.IsMovedShard)
+        if (_group.Link is not { IsDeleted: true, Shard: not null })
             await end.ConfigureAwait(false);
     }
 
@@ -76,7 +73,7 @@ internal sealed class HostedGroup(
         var recipe = new NodeRecipe(
             name, settings, () => Create(system), config, Shard, options.TransferTimeout,
             Release: () => Replace(null, system), Journal: journal);
-        return RaftGroups.Get(system).Start(recipe, Barrier);
+        return RaftGroups.Get(system).Start(recipe, startsAll: true);
     }
 
     /// <summary>Reads and checks the settings.</summary>

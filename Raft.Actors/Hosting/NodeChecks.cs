@@ -17,7 +17,8 @@ internal static class NodeChecks
     /// <summary>The check <c>serving</c> of the group, the journal or the set with a name.</summary>
     public static Task<HealthCheckResult> Serving(RaftGroupsExtension? groups, string name) =>
         groups?.Latest(name) is { } group ? Of(HealthProbe.Serving, [group], asShards: false)
-        : groups?.ClientChecks.GetValueOrDefault(name)?.Invoke() ?? Of(HealthProbe.Serving, groups?.ShardsOf(name));
+        : groups?.ClientChecks.GetValueOrDefault(name)?.Invoke()
+            ?? Of(HealthProbe.Serving, groups?.SetOf(name)?.Shards);
 
     /// <summary>Checks some nodes, and asks other hosts where the verdict depends on them.</summary>
     public static async Task<HealthCheckResult> Of(

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -40,7 +41,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         AddForGroup(routes, Group, "GET", "/v1/dashboard", onlyLooks: true, Describe);
         AddForGroup(routes, Group, "GET", "/v1/activity", onlyLooks: true, ActivityApi.Serve);
         AddForGroup(routes, Group, "GET", AdminRoute.Backup.Path, onlyLooks: false, (site, context) =>
-            site.Group is { Link.Shard: not null, Placed: null, Own.IsElsewhere: true }
+            site.Group is { Placed: null, Own.State: ReplicaState.Elsewhere }
                 ? SetsApi.NoReplica(context, site.Group.Name)
                 : AdminRoute.Backup.Serve(site, context));
         AddForGroup(routes, Group, "POST", RestoreApi.Route, onlyLooks: false, RestoreApi.Serve);
@@ -71,7 +72,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
 
     /// <summary>The empty node of a placed shard would show no state, no timers and no failures.</summary>
     private static Func<GroupSite, HttpContext, Task> OnlyWithReplica(Func<GroupSite, HttpContext, Task> serve) =>
-        (site, context) => site.Group.Own.IsPlacedElsewhere
+        (site, context) => site.Group.Own.Location is { IsElsewhere: true }
             ? SetsApi.NoReplica(context, $"{site.Group.Name}, whose hosts are {string.Join(", ", site.Members)}")
             : serve(site, context);
 

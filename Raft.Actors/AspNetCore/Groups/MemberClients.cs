@@ -23,7 +23,9 @@ internal sealed class MemberClients
 
     /// <summary>The members as this node knows them. One without data has only those of its settings.</summary>
     public ClusterConfiguration Members =>
-        (_group.Own.IsElsewhere ? _group.Own.Location?.Entry?.Members ?? Heard : null)
+        (_group.Own.State is ReplicaState.NoMember or ReplicaState.Elsewhere
+            ? _group.Own.Location?.Entry?.Members ?? Heard
+            : null)
         ?? (_group.Link.Members is { Members.IsEmpty: false } known ? known : _group.Settings.ListedMembers);
 
     /// <summary>For a node that is no member: the members according to one of them, or null.</summary>

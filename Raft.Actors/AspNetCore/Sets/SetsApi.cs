@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -99,7 +100,8 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
         var id = new NodeId(node);
         var spreads = wanted is null or { Priority: null, Replaces: null }
             && ShardPlace.All(set.Name, set.Shards).All(shard =>
-                groups.Find(shard.Group)?.Link.Members is not { } now || LeaderTurns.Explain(now, shard.Index, id));
+                groups.Find(shard.Group)?.Link.Members is not { } now
+                || PreferredLeader.FollowsTurns(now, shard.Index, id));
         // Each shard may overrun its limit by a try, and the answer must still reach the client.
         var all = await SetChanges.InSteps(
             shards, some => Task.WhenAll(some.Select(async one => groups.Find(one.Group) is { } shard
@@ -120,7 +122,8 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
         if (await GroupSite.Reader.Timeout(context, "consistency", "maxStaleness") is not { } timeout
             || await RequestReader.Freshness(context) is not { } freshness)
             return;
-        if (Shards.Where(one => groups.Find(one.Group) is not ({ Own.IsElsewhere: false } or { Placed: not null }))
+        if (Shards.Where(one =>
+            groups.Find(one.Group) is not ({ Own.State: not ReplicaState.Elsewhere } or { Placed: not null }))
             .ToList() is [_, ..] others)
         {
             await NoReplica(context, ShardPlace.Names(others));

@@ -1,4 +1,5 @@
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
@@ -10,7 +11,7 @@ namespace Raft.AspNetCore;
 /// </summary>
 /// <param name="node">The member to add or to remove.</param>
 /// <param name="wanted">How to add it; null to remove it.</param>
-/// <param name="spreadsLeaders">Whether the priorities then follow the <see cref="LeaderTurns"/>.</param>
+/// <param name="spreadsLeaders">Whether the priorities then follow the turns of the voters.</param>
 internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool spreadsLeaders = false)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
@@ -45,7 +46,8 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool sprea
     {
         var begun = shard.Time.GetTimestamp();
         // By the list of an empty replica, the change might seem not to concern the shard.
-        if (shard.Own.IsEmptyShard && await shard.Client.AnyMember.Barrier(timeout / 2, cancel) is not ReadAnswer.Value)
+        if (shard is { Own.State: not ReplicaState.Member, Link.LastTerm: 0 }
+            && await shard.Client.AnyMember.Barrier(timeout / 2, cancel) is not ReadAnswer.Value)
             return new(shard.Name, ShardChangeBody.Failed, "This process has no data of it, and reaches no leader.");
         for (; ; await Task.Delay(Pause, shard.Time, cancel))
         {
@@ -65,7 +67,7 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool sprea
                 && shard.Time.GetElapsedTime(begun) + (2 * Pause) < timeout)
                 continue;
             if (spreadsLeaders && answer is CommandAnswer.Committed)
-                await Spread(shard, () => timeout - shard.Time.GetElapsedTime(begun) - (2 * Pause), cancel);
+                await Spread(shard, timeout - shard.Time.GetElapsedTime(begun) - (2 * Pause), cancel);
             return answer switch
             {
                 CommandAnswer.Committed when _removalFollows => new(
@@ -79,15 +81,12 @@ internal sealed class ShardChange(NodeId node, SetMemberBody? wanted, bool sprea
     }
 
     /// <summary>The change has succeeded, so a priority that cannot be set now only costs balance.</summary>
-    private async Task Spread(RaftGroup shard, Func<TimeSpan> left, CancellationToken cancel)
+    private async Task Spread(RaftGroup shard, TimeSpan timeout, CancellationToken cancel)
     {
-        if (shard.Settings.HasAutopilot || shard.Link.Shard is not { Index: var index })
-            return;
-        // One member loses the higher priority, and another one gets it.
-        for (var step = 0; step < 2 && left() is var timeout && timeout > TimeSpan.Zero; step++)
+        if (!shard.Settings.HasAutopilot && shard.Link.Shard is { Index: var index } && timeout > TimeSpan.Zero)
             await shard.Client.AnyMember.Members.Change(
-                now => now.Target is null && LeaderTurns.Explain(now, index, node)
-                    ? LeaderTurns.Next(now, index)
+                now => now.Target is null && PreferredLeader.FollowsTurns(now, index, node)
+                    ? PreferredLeader.Change(now, PreferredLeader.ByTurn(now.Voters, index))
                     : null,
                 timeout, cancel: cancel);
     }

@@ -19,11 +19,11 @@ internal static class ShardStatus
     {
         if (group is null)
             return Unreached(name);
-        if (group.Own.Location is null && (group.Own.IsElsewhere || group.Own.IsEmptyShard))
+        if (group.Own is { Location: null, State: not ReplicaState.Member })
             await FindMembers(group, cancel);
         var answers = await MemberProblems.Answers(group);
         // The node of a guest only holds the shard's place, and knows nothing about it.
-        if (!group.Own.IsElsewhere)
+        if (group.Own.State != ReplicaState.Elsewhere)
             answers.Add(await new GroupNode(group, group.Client).Status(cancel) ?? group.KnownStatus());
         // A placed host answers for every shard, also for one whose data it has lost, or no longer has.
         if (group.Own.Location is not null)

@@ -141,20 +141,6 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         return new ClusterConfiguration(members, [.. members.Keys], [], null, null);
     }
 
-    /// <summary>
-    /// The same members, one of them with a higher priority. The configuration does not change if the members already
-    /// have different priorities.
-    /// </summary>
-    /// <param name="number">A number for the member. The members take turns.</param>
-    internal ClusterConfiguration PreferLeader(int number)
-    {
-        if (Members.Count < 2 || Members.Values.Select(member => member.Priority).Distinct().Count() > 1)
-            return this;
-        var preferred = Members.Keys.ElementAt(number % Members.Count);
-        return Of(Members.Values.Select(member =>
-            member.Node == preferred ? member with { Priority = member.Priority + 1 } : member));
-    }
-
     /// <summary>Creates a configuration and checks it.</summary>
     /// <exception cref="ArgumentException">A voter is not a member, or there are members without a voter.</exception>
     public static ClusterConfiguration Create(

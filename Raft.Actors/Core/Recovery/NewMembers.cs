@@ -1,4 +1,5 @@
 using Raft.Actors.Autopilot;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 

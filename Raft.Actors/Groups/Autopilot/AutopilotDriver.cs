@@ -116,8 +116,12 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     {
         var next = plan.Next();
         yield return next.State == AutopilotState.Settled && settings.Shard is { } shard
-            ? LeaderSpread.Next(own, shard) ?? next
-            : next;
+            && PreferredLeader.ByTurn(own.Configuration.Voters, shard) is { } wanted
+            && PreferredLeader.Change(own.Configuration, wanted) is { } change
+                ? Order(
+                    AutopilotAction.Prefer, own, change,
+                    $"Prefers {wanted} as the leader, to spread the leaders of the shards")
+                : next;
     }
 
     /// <summary>

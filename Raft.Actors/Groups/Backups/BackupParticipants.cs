@@ -1,3 +1,4 @@
+using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
@@ -35,7 +36,8 @@ internal abstract class BackupParticipants
     private sealed class Members(RaftGroup group) : BackupParticipants
     {
         public override ClusterConfiguration? Nodes =>
-            group.Own.IsElsewhere ? null : group.Link.Members ?? ClusterConfiguration.Empty;
+            group.Own.State is ReplicaState.NoMember or ReplicaState.Elsewhere ? null
+            : group.Link.Members ?? ClusterConfiguration.Empty;
 
         public override bool IsServed => group.Link.Serving.IsReady && !group.Own.IsOut;
 
@@ -48,7 +50,8 @@ internal abstract class BackupParticipants
         public override List<string> MissingShards() => group.Link.Shard is not { } any ? [] :
         [
             .. ShardPlace.All(any.Name, any.Count).Select(shard => shard.Group)
-                .Where(shard => RaftGroups.Get(group.System).Find(shard) is not { Own.IsElsewhere: false }),
+                .Where(shard =>
+                    RaftGroups.Get(group.System).Find(shard) is not { Own.State: not ReplicaState.Elsewhere }),
         ];
     }
 

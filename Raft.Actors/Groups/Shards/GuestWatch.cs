@@ -10,15 +10,13 @@ namespace Raft.Actors;
 /// In a set that an operator places by hand: looks after the shards that run on other hosts. If these are all down,
 /// nobody else is left to report it. A host with all shards sends no message for this.
 /// </summary>
-/// <param name="set">The name of the set.</param>
-internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
+internal sealed class GuestWatch(ShardSet set) : UntypedActor, IWithTimers
 {
     /// <summary>The first question only finds a member, and an election may fall on the second.</summary>
     private const int MostFailures = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    private readonly RaftGroupsExtension _groups = RaftGroups.Get(Context.System);
     private readonly Dictionary<string, int> _failures = [];
     private bool _hasExisted;
     private bool _asksDisk = true;
@@ -62,11 +60,12 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
 
     private void Ask()
     {
-        var shards = _groups.ShardsOf(set);
+        var shards = set.Shards;
         _hasExisted |= shards.Exists(shard => shard.Link.History is not null || shard.Link.IsDeleted);
-        foreach (var shard in shards.Where(one => !one.Own.IsElsewhere && _failures.Remove(one.Name)))
-            shard.Link.Health.Placement = [];
-        Task.WhenAll(shards.Where(shard => shard.Own.IsElsewhere).Select(IsServed))
+        foreach (var shard in shards.Where(one =>
+            one.Own.State != ReplicaState.Elsewhere && _failures.Remove(one.Name)))
+            shard.Link.Health.Report(set, []);
+        Task.WhenAll(shards.Where(shard => shard.Own.State == ReplicaState.Elsewhere).Select(IsServed))
             .PipeTo(Self, success: all => new Answered(all), failure: _ => new Answered([]));
     }
 
@@ -79,7 +78,7 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
         foreach (var (shard, isServed) in answers)
         {
             var failures = _failures[shard.Name] = isServed ? 0 : _failures.GetValueOrDefault(shard.Name) + 1;
-            shard.Link.Health.Placement = failures >= MostFailures && _hasExisted ? [Missing(shard)] : [];
+            shard.Link.Health.Report(set, failures >= MostFailures && _hasExisted ? [Missing(shard)] : []);
         }
     }
 
@@ -87,7 +86,7 @@ internal sealed class GuestWatch(string set) : UntypedActor, IWithTimers
     private void AskDisk(RaftSettings settings)
     {
         _asksDisk = false;
-        new StoredShardCount(Context.System, settings, set).MergeExistence(_hasExisted)
+        new StoredShardCount(Context.System, settings, set.Name).MergeExistence(_hasExisted)
             .PipeTo(Self, success: isStored => new Merged(isStored), failure: _ => new Merged(false));
     }
 

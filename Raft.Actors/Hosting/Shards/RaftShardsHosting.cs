@@ -38,12 +38,10 @@ public static class RaftShardsHosting
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
         configure?.Invoke(options);
-        var barrier = new ReplayBarrier(count, TimeProvider.System);
         var nodes = ShardPlace.All(name, count).Select(
             shard => new HostedGroup(shard.Group, options, RaftAkkaHosting.ServicesOf, MachineServices.Create<TMachine>)
             {
                 Shard = shard,
-                Barrier = barrier,
             }).ToList();
         RaftShards? shards = null;
         return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())

@@ -32,5 +32,6 @@ internal sealed class ShardRoute
         : Group is { Stopped.IsCompleted: false } own ? own.Node
         : null;
 
-    private bool IsRemote => Group.Own is var own && (own.IsElsewhere || own.Stopped.IsCompleted) && own.HasOthers;
+    private bool IsRemote =>
+        Group.Own is ({ State: ReplicaState.Elsewhere } or { Stopped.IsCompleted: true }) and { HasOthers: true };
 }

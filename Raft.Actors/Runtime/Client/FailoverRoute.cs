@@ -99,7 +99,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
             && name == MemberSearch<NodeId>.HistoryOf(status))
             _search.Expect(name);
         var (before, isChosen) = (Chosen, Member == status.Node);
-        var follows = Own!.IsGuest && Own.Location?.Entry is null;
+        var follows = Own!.LearnsHistory && Own.Location?.Entry is null;
         var fitness = _search.Judge(status, status.Node, [.. status.Configuration.Members.Keys], follows);
         if (fitness != Suitability.Foreign)
             _peers.UpdateMembers(status.Configuration);
@@ -116,7 +116,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
         if (fitness != Suitability.Serves || !(before is null || isChosen || before.Leader == status.Node))
             return false;
         (Chosen, _heard, _unanswered) = (status, status.Configuration, 0);
-        Own.Link.IsLeftOut = !status.Configuration.IsMember(Own.Id);
+        Own.Link.Heard = status.Configuration;
         return before?.Term != status.Term;
     }
 
@@ -141,7 +141,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
             return Requests.Refusal(
                 call, mayLeave && Own?.HasOthers != false ? $"no other member serves, and {reason}" : reason);
         if (IsUnproven && call.Request is ClientCommand or OpenSession)
-            return Requests.Refusal(call, Own!.IsPlacedElsewhere
+            return Requests.Refusal(call, Own!.Location is { IsElsewhere: true }
                 ? "the shard is on other hosts, and none of them serves now"
                 : "this node has started again, and has not joined its group yet");
         Own!.Actor.Tell(call, gateway);
@@ -164,7 +164,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
 
     private void ReadHistory()
     {
-        if (Own is { IsGuest: true, Location.Entry: { History: not 0 } placed })
+        if (Own is { LearnsHistory: true, Location.Entry: { History: not 0 } placed })
         {
             Expect(HistoryIdentity.NameOf(placed.History, placed.Members.Epoch));
             (_seen, IsUnproven) = (null, true);

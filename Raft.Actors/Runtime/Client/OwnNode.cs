@@ -21,34 +21,32 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
     public bool CannotServe => IsOut || Link.Health.Disk.DelaysRequests;
 
     /// <summary>Whether it would not serve however long a request waited.</summary>
-    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || IsPlacedElsewhere;
+    public bool IsOut => Link.CannotServe || Link.Members?.IsMember(Id) == false || Location is { IsElsewhere: true };
 
     /// <summary>What its host knows of a shard of a placed set, once that is founded. Otherwise null.</summary>
     public Consensus.ShardLocation? Location =>
         Link.Location?.Invoke() is { IsSetFounded: true } location ? location : null;
 
-    /// <summary>Whether placement has its shard's voters on other hosts.</summary>
-    public bool IsPlacedElsewhere => Location is { IsElsewhere: true };
+    /// <summary>What its replica is to the group. In a placed set a replica counts only from when it votes.</summary>
+    public ReplicaState State
+    {
+        get
+        {
+            var isEmpty = Link is { Shard: not null, Members: not null, LastTerm: 0, CannotServe: true };
+            // Under autopilot, a group that waits for its bootstrap has no members yet, here or anywhere else.
+            var isUnlisted = (Link.Members?.IsMember(Id) == false && !Link.Serving.IsUnfounded)
+                || (isEmpty && Link.Heard?.IsMember(Id) == false);
+            if (Location?.IsElsewhere ?? (Link.IsDeleted || (isUnlisted && !Stopped.IsFaulted)))
+                return Link.Shard is null ? ReplicaState.NoMember : ReplicaState.Elsewhere;
+            return isEmpty || (Stopped.IsCompleted && Link is { Shard: not null, History: null })
+                ? ReplicaState.Empty
+                : ReplicaState.Member;
+        }
+    }
 
-    /// <summary>
-    /// Whether it is a replica of a shard that has no log and finds no leader. Its members are only those of the host's
-    /// settings, and the shard may serve on other hosts.
-    /// </summary>
-    public bool IsEmptyShard => Link is { Shard: not null, Members: not null, LastTerm: 0, CannotServe: true };
-
-    /// <summary>
-    /// Whether it is no member: it is not added yet, or it is removed or deleted. In a placed set a replica counts only
-    /// from when it votes.
-    /// </summary>
-    public bool IsElsewhere => Location?.IsElsewhere ?? (Link.IsDeleted
-        || (!Stopped.IsFaulted && (IsUnlisted || (IsEmptyShard && Link.IsLeftOut))));
-
-    /// <summary>
-    /// Whether it only holds the place of a shard that runs on other hosts. Its process is then a client like one
-    /// without a node: it learns the history from the members.
-    /// </summary>
-    public bool IsGuest =>
-        Link.Shard is not null && (IsElsewhere || ((Stopped.IsCompleted || IsEmptyShard) && Link.History is null));
+    /// <summary>Whether its process learns the history from the members, like a client without a node.</summary>
+    public bool LearnsHistory =>
+        State == ReplicaState.Elsewhere || (State == ReplicaState.Empty && Link.History is null);
 
     /// <summary>The configurations with the nodes that may serve in its place. The most reliable one is last.</summary>
     public IEnumerable<ClusterConfiguration> Known => Location?.Entry is { } placed
@@ -57,7 +55,7 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
 
     /// <summary>Whether it knows another node, and can tell whether that one belongs to its group.</summary>
     public bool HasOthers =>
-        (Link.History is not null || IsGuest) && Known.Any(known => known.Members.Keys.Any(one => one != Id));
+        (Link.History is not null || LearnsHistory) && Known.Any(known => known.Members.Keys.Any(one => one != Id));
 
     /// <summary>Why it has stopped, or null while it runs.</summary>
     public StopCause? StopCause => Stopped.IsCompleted ? Link.Health.StopCause : null;
@@ -69,9 +67,21 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         { IsCompleted: true } => "this node has stopped",
         _ => null,
     };
+}
 
-    // Under autopilot, a group that waits for the order has no members yet, here or anywhere else.
-    private bool IsUnlisted => Link.Members?.IsMember(Id) == false && !Link.Serving.IsUnfounded;
+/// <summary>What the replica in this process is to its group.</summary>
+internal enum ReplicaState
+{
+    Member,
+
+    /// <summary>A single group has not added it yet, or it is removed or deleted.</summary>
+    NoMember,
+
+    /// <summary>The same for a shard: it only holds the place of one that runs on other hosts.</summary>
+    Elsewhere,
+
+    /// <summary>It shows no log of its shard, and finds no leader. The shard may serve on other hosts.</summary>
+    Empty,
 }
 
 /// <summary>The requests that a client may send to other members while the node of its process cannot serve.</summary>

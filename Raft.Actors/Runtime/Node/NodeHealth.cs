@@ -22,7 +22,6 @@ internal sealed class NodeHealth(TimeProvider time)
     private ImmutableDictionary<object, Symptom[]> _reported = ImmutableDictionary<object, Symptom[]>.Empty;
     private volatile string? _servedBy;
     private volatile Driver.ReplicaFacts? _facts;
-    private volatile Symptom[] _placement = [];
 
     /// <summary>In a placed set: the facts as of the status that was shown last. Otherwise null.</summary>
     public Driver.ReplicaFacts? Facts
@@ -31,12 +30,8 @@ internal sealed class NodeHealth(TimeProvider time)
         set => _facts = value;
     }
 
-    /// <summary>What placement has found wrong with the node's shard.</summary>
-    public Symptom[] Placement
-    {
-        get => _placement;
-        set => _placement = value;
-    }
+    /// <summary>Returns what placement has found wrong with the node's shard.</summary>
+    public Func<Symptom[]?>? Placement { private get; init; }
 
     /// <summary>Why the last snapshot could not replace the log, or null.</summary>
     public string? SnapshotProblem
@@ -92,7 +87,7 @@ internal sealed class NodeHealth(TimeProvider time)
 
     /// <summary>The symptoms of placement, and of the work beside the node. An empty node has those too.</summary>
     public IEnumerable<Symptom> BesideNode =>
-        Volatile.Read(ref _reported).Values.SelectMany(some => some).Concat(Placement);
+        Volatile.Read(ref _reported).Values.SelectMany(some => some).Concat(Placement?.Invoke() ?? []);
 
     /// <summary>Replaces the symptoms of some work beside the node, such as a leader's service.</summary>
     public void Report(object source, Symptom[] symptoms) => ImmutableInterlocked.Update(

@@ -19,7 +19,6 @@ internal sealed class NodeLink(TimeProvider time)
     private volatile Protocol.Divergence? _divergence;
     private volatile Protocol.Blockers _blockers = Protocol.Serving.Starting.Blockers;
     private volatile bool _isDeleted;
-    private volatile bool _isLeftOut;
     private volatile bool _isReleased;
     private volatile bool _hasEnded;
     private volatile KnownHistory? _history;
@@ -93,18 +92,11 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>Whether the node gets no more changes.</summary>
     public bool CannotServe => _hasEnded || Serving.IsStalled;
 
-    /// <summary>Whether the last serving member that this process has heard does not list the node.</summary>
-    public bool IsLeftOut
-    {
-        get => _isLeftOut;
-        set => _isLeftOut = value;
-    }
+    /// <summary>The members according to the last serving one that this process has heard, or null.</summary>
+    public Protocol.ClusterConfiguration? Heard { get; set; }
 
     /// <summary>Whether the replica has a tombstone.</summary>
     public bool IsDeleted => _isDeleted;
-
-    /// <summary>Whether it is a deleted replica of a shard. A host starts all shards, so that is no fault.</summary>
-    public bool IsMovedShard => IsDeleted && Shard is not null;
 
     /// <summary>Creates a state machine; null after the stop.</summary>
     public Func<IStateMachine>? Factory { private get; set; }

@@ -122,7 +122,7 @@ internal sealed class RaftGuardian : UntypedActor, IWithTimers
     private void Report()
     {
         var failure = _failure ?? new NodeFailed("the node's actor was stopped from outside", null);
-        if (_setup.Link.IsMovedShard && failure.Cause is null)
+        if (_setup.Link is { IsDeleted: true, Shard: not null } && failure.Cause is null)
             _log.Info("Shard {0} does not run here, because this host's replica was deleted", _setup.Group);
         else
             _log.Error(failure.Cause, "Raft node {0} of group {1} stopped: {2}", _setup.Settings.Node, _setup.Group,

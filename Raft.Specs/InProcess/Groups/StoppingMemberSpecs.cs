@@ -1,6 +1,7 @@
 using Akka;
 using Akka.Actor;
 using Raft.Actors;
+using Raft.Actors.Consensus;
 using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;

@@ -67,7 +67,6 @@ public sealed class PuritySpecs
     [InlineData("Groups/Backups/BackupRotation.cs")]
     [InlineData("Groups/Backups/BackupSchedule.cs")]
     [InlineData("Groups/Shards/EmptyShardCheck.cs")]
-    [InlineData("Groups/Shards/LeaderTurns.cs")]
     [InlineData("Groups/Shards/Placement/PlacementHost.cs")]
     [InlineData("Groups/Shards/Placement/Plan/")]
     [InlineData("Groups/Shards/Restore/ReplicaSteps.cs")]

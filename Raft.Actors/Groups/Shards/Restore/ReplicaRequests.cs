@@ -8,8 +8,6 @@ namespace Raft.Actors.Offline;
 /// <param name="shard">This host's node of the shard.</param>
 internal sealed class ReplicaRequests(RaftGroup shard)
 {
-    private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
-
     private IActorRefProvider Provider => ((ExtendedActorSystem)shard.System).Provider;
 
     private Address Here => Provider.DefaultAddress;
@@ -51,7 +49,7 @@ internal sealed class ReplicaRequests(RaftGroup shard)
             is { Subject: not (null or Nobody) };
 
     /// <summary>An earlier version cannot read an order. A shard without a leader may have missed an upgrade.</summary>
-    private bool IsOlder(NodeId node) => _groups.ShardsOf(shard.Link.Shard!.Name)
+    private bool IsOlder(NodeId node) => shard.Set!.Shards
         .Select(one => one.Link.Members?.Members.GetValueOrDefault(node)).Where(one => one is { Incarnation: not 0 })
         .Max(one => (int?)one!.LibraryLevel) < FeatureLevel.Jumps;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -38,8 +39,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
     }
 
     /// <summary>A state machine of a shard's set, or null. That of the shard itself may have failed.</summary>
-    public static IStateMachine? MachineOf(RaftGroup shard) => RaftGroups.Get(shard.System)
-        .ShardsOf(shard.Link.Shard!.Name).Select(one => one.Link.Machine)
+    public static IStateMachine? MachineOf(RaftGroup shard) => shard.Set!.Shards.Select(one => one.Link.Machine)
         .Where(created => created.IsCompletedSuccessfully)
         .Select(created => created.Result).FirstOrDefault(machine => machine is not null);
 
@@ -51,8 +51,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         var members = stored is { Members.IsEmpty: false } known
             ? known
             : MembersLike(shard.Own.Neighbours, shard.Settings.Node, shard.Link.Shard!.Index);
-        var serving = RaftGroups.Get(_system).ShardsOf(shard.Link.Shard!.Name)
-            .Where(one => one.Link.Serving.IsReady && !one.Stopped.IsCompleted);
+        var serving = shard.Set!.Shards.Where(one => one.Link.Serving.IsReady && !one.Stopped.IsCompleted);
         return new ShardReport("", members, last)
         {
             LastTerm = shard.Link.LastTerm,

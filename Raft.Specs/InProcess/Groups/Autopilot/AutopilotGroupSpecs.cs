@@ -89,7 +89,8 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         await Wait.Until("they wait", () => shards.All(shard => shard.Link.Serving.IsUnfounded));
 
         var health = await Wait.For(
-            "it is degraded", () => NodeChecks.Of(HealthProbe.Ready, shards), one => one.Status == HealthStatus.Degraded);
+            "it is degraded", () =>
+                NodeChecks.Of(HealthProbe.Ready, shards), one => one.Status == HealthStatus.Degraded);
         Assert.Contains("raft bootstrap", health.Description);
     }
 

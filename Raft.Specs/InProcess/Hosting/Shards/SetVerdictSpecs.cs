@@ -43,7 +43,7 @@ public sealed class SetVerdictSpecs : IDisposable
             Cause(happened, _cluster.Nodes[0]);
         _cluster.Advance(TimeSpan.FromSeconds(seconds));
 
-        var shards = RaftGroups.Get(_cluster.Nodes[0].System).ShardsOf("cafe");
+        var shards = RaftGroups.Get(_cluster.Nodes[0].System).SetOf("cafe")!.Shards;
         Assert.Equal((live, ready, serving), (Ask(HealthProbe.Live), Ask(HealthProbe.Ready), Ask(HealthProbe.Serving)));
 
         HealthStatus Ask(HealthProbe probe) => _cluster.Wait(_cluster.Start(() => NodeChecks.Of(probe, shards))).Status;

@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Fixtures;

@@ -1,4 +1,5 @@
 using Raft.Actors.Autopilot;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Groups.Autopilot;
@@ -72,7 +73,7 @@ public sealed class ManyGroupsSpecs
     [InlineData(0, 1, 1)]
     [InlineData(1, 2, 2)]
     public void Autopilot_keeps_the_right_priorities_and_those_of_an_operator(int first, int second, int third) =>
-        Assert.Null(LeaderSpread.Next(Leader(first, second, third), 0));
+        Assert.Null(PreferredLeader.Change(Leader(first, second, third).Configuration, new NodeId("n1")));
 
     private static NodeStatus Leader(params int[] priorities) =>
         AutopilotGroup.WithoutGroup(new AutopilotProcess(1, "")) with

@@ -1,4 +1,5 @@
 using Raft.Actors.Client;
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;

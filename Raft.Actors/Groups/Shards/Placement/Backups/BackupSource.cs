@@ -57,7 +57,7 @@ internal sealed class BackupSource(PlacedSet set) : UntypedActor, IWithTimers
         {
             var shard = RaftGroups.Get(Context.System).Find(set.Settings.PlaceOf(request.Shard).Group);
             var problem = request.Offset != 0 ? "the transfer has expired"
-                : shard is not { Own.IsElsewhere: false } ? "it has no replica that runs"
+                : shard is not { Own.State: not ReplicaState.Elsewhere } ? "it has no replica that runs"
                 : _open.Count == MostOpen ? $"it sends {MostOpen} backups already"
                 : null;
             if (problem is not null)

@@ -27,7 +27,7 @@ internal static class ShardBackups
         List<string> problems = [];
         try
         {
-            if (group is not { Placed: not null, Own.IsElsewhere: true })
+            if (group is not { Placed: not null, Own.State: ReplicaState.Elsewhere })
                 return await takeOwn().ConfigureAwait(false);
         }
         catch (Exception failed) when (group?.Placed is not null

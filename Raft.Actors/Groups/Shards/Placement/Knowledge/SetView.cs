@@ -51,6 +51,8 @@ internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictiona
             && one.Value.Lead?.Term == Entry.Term)
         .Select(one => (NodeId?)one.Key).FirstOrDefault();
 
+    public NodeId? Preferred => Consensus.PreferredLeader.Of(Members);
+
     public LeaderReport? Lead => Leader is { } leader ? Replicas[leader].Lead : null;
 
     /// <summary>Whether a replica knows a leader that accepts commands. That leader's host may not report.</summary>

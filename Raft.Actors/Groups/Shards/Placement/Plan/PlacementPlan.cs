@@ -54,7 +54,7 @@ internal sealed class PlacementPlan
         if (plan._moves == 0)
             plan.ForEach(shard => plan.Shed(shard, _ => true));
         if (plan._moves == 0)
-            plan._steps.AddRange(LeaderPlan.Steps(set, plan._free));
+            plan._steps.AddRange(plan.Leaders());
         return plan;
     }
 
@@ -188,7 +188,7 @@ internal sealed class PlacementPlan
                 where _set[to] is { IsRemoved: false, Report.IsSteady: true }
                 from source in Enumerable.Reverse(hosts).TakeWhile(one => _loads.CountOf(one) > _loads.CountOf(to) + 1)
                 from shard in _free.Where(one => one.Members.IsVoter(source) && !one.Members.IsVoter(to))
-                    .OrderBy(one => (!HostLoads.HasCopy(one, to), LeaderPlan.PreferredOf(one) == source))
+                    .OrderBy(one => (!HostLoads.HasCopy(one, to), one.Preferred == source))
                 let voters = shard.Members.Voters
                 where _loads.ZoneMates(voters, to, source) <= _loads.ZoneMates(voters, source)
                     && _loads.CanTake(shard, to, source)
@@ -200,8 +200,19 @@ internal sealed class PlacementPlan
         }
     }
 
+    /// <summary>
+    /// A shard that is not free keeps its turn. It may be handing over for this very reason, and if another one took
+    /// its place, the two would overshoot, and could do so back and forth for ever.
+    /// </summary>
+    private IEnumerable<PlacementStep> Leaders() =>
+        from next in PreferredLeader.ByLoad([.. _set.Shards.Select(shard => (shard.Members, shard.Leader))])
+        join shard in _free on next.Shard equals shard.Index
+        select PlacementStep.Of(
+            shard, AutopilotAction.Prefer, PreferredLeader.Change(shard.Members, next.Voter)!,
+            $"Prefers {next.Voter} as the leader of {_set.NameOf(shard)}, to spread the leaders");
+
     private NodeId MostCrowded(ShardView shard) => shard.Members.Voters.MaxBy(voter =>
-        (_loads.ZoneMates(shard.Members.Voters, voter), _loads.CountOf(voter), LeaderPlan.PreferredOf(shard) != voter));
+        (_loads.ZoneMates(shard.Members.Voters, voter), _loads.CountOf(voter), shard.Preferred != voter));
 
     private bool Differs(ShardView shard, NodeId voter) =>
         _set[voter].Entry.IsRefused || shard.Replicas.GetValueOrDefault(voter)?.Has(ReplicaTraits.Differs) == true;

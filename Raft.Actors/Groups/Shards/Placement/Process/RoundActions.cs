@@ -21,14 +21,6 @@ internal sealed class RoundActions(ActorSystem system, PlacementSettings setting
 
     public void CarryOut(PlacementRound round)
     {
-        foreach (var (shard, symptoms) in round.Symptoms.Index())
-        {
-            if (own[shard] is not { } group)
-                continue;
-            group.Link.Health.Placement = symptoms;
-            group.Autopilot = round.Summary;
-        }
-
         _metrics.Show(round.State);
         foreach (var group in round.Outdated.Select(shard => own[shard]!))
         {

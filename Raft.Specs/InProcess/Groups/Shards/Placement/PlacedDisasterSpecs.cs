@@ -75,7 +75,7 @@ public sealed class PlacedDisasterSpecs
         await using var bank = await new PlacedHosts(size: 3, shards: 2).Found(0, 1, 2);
         await bank.Deposit(5);
         var shard = bank.SetOf(0).Latest!.View.Shards[0];
-        string?[] leaders = [shard.Leader?.Value, LeaderPlan.PreferredOf(shard)?.Value];
+        string?[] leaders = [shard.Leader?.Value, shard.Preferred?.Value];
         var follower = bank.Running.First(host => !leaders.Contains($"n{host}"));
 
         await bank.Online(0, "reset", $"n{follower}", "--group", "bank-1");

@@ -77,7 +77,7 @@ internal sealed class PlacedHosts : IAsyncDisposable
     public RaftShards ShardsOf(int host) =>
         RaftShards.Of(Shop[host].GetRequiredService<IRequiredActor<Bank>>().ActorRef);
 
-    public PlacedSet SetOf(int host) => RaftGroups.Get(SystemOf(host)).PlacementOf("bank")!;
+    public PlacedSet SetOf(int host) => RaftGroups.Get(SystemOf(host)).SetOf("bank")!.Placed!;
 
     /// <summary>The number of shards of which a host has data.</summary>
     public int ReplicasOn(int host) => ShardsOf(host).Groups.Count(shard => shard.Link.LastIndex > 0);

@@ -1,9 +1,10 @@
 using Raft.Actors;
+using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Specs.Pure.Groups.Shards;
+namespace Raft.Specs.Pure.Core.Consensus;
 
-public sealed class LeaderTurnsSpecs
+public sealed class PreferredLeaderSpecs
 {
     [Theory]
     [InlineData("a", "ab", 'b')]
@@ -17,11 +18,9 @@ public sealed class LeaderTurnsSpecs
             var now = ClusterConfiguration.Of(
                 Of(to).Members.Select(one => before.GetValueOrDefault(one.Key, one.Value)));
 
-            for (var step = 0; step < 2 && LeaderTurns.Next(now, shard) is { } order; step++)
-            {
-                Assert.True(LeaderTurns.Explain(now, shard, new NodeId($"{host}")));
-                now = ClusterConfiguration.Of(order.Members);
-            }
+            Assert.True(PreferredLeader.FollowsTurns(now, shard, new NodeId($"{host}")));
+            if (PreferredLeader.Change(now, PreferredLeader.ByTurn(now.Voters, shard)) is { } change)
+                now = ClusterConfiguration.Of(change.Members);
 
             Assert.Equal(Of(to).PreferLeader(shard), now);
         }
@@ -31,7 +30,7 @@ public sealed class LeaderTurnsSpecs
     [InlineData(new[] { 1, 2, 1 })]
     [InlineData(new[] { 5, 1, 1 })]
     [InlineData(new[] { 2, 1, 0 })]
-    public void Other_priorities_are_those_of_a_user(int[] priorities) => Assert.False(LeaderTurns.Explain(
+    public void Other_priorities_are_those_of_a_user(int[] priorities) => Assert.False(PreferredLeader.FollowsTurns(
         ClusterConfiguration.Of(Of("abc").Members.Values.Select((one, i) => one with { Priority = priorities[i] })),
         shard: 0, new NodeId("d")));
 

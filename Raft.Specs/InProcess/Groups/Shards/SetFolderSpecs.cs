@@ -6,7 +6,7 @@ using static Raft.Specs.InProcess.Fixtures.GroupHosts;
 namespace Raft.Specs.InProcess.Groups.Shards;
 
 /// <summary>What else a host has, or has been through, keeps an empty shard or group from being founded.</summary>
-public sealed class EmptyShardFactsSpecs
+public sealed class SetFolderSpecs
 {
     [Theory]
     [InlineData(false, "the data of the single group bank")]
