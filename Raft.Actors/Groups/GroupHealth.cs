@@ -49,7 +49,8 @@ internal static class GroupHealth
         return new(
             group.Settings.Node, problems, ShowsDetails: true, asShard ? group.Name : null, link.Role.Now?.Leader,
             link.Serving, group.Own.StopCause, link.Health.HasCaughtUp ? null : link.Health.Age, isElsewhere,
-            OthersServe: isElsewhere && isServed, group.IsNewBesideHistory(), group.Autopilot);
+            isServed, group.IsNewBesideHistory(), group.Autopilot, group.Set?.NeedsEvidenceOf(group) == true,
+            link.Health.IsHanging(group.Settings));
     }
 
     /// <summary>The problems of a shard that runs on other hosts.</summary>

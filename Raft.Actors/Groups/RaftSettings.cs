@@ -29,6 +29,9 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The schedule for backups.</summary>
     internal BackupSettings Backups { get; init; }
 
+    /// <summary>Whether a set without placement is ready only by the evidence that a placed one needs.</summary>
+    internal bool HasStrictReadiness { get; init; }
+
     /// <summary>The number of hosts that hold each shard of a set, or 0 without placement.</summary>
     internal int Replicas { get; init; }
 
@@ -100,6 +103,7 @@ public sealed record RaftSettings : NodeSettings
             TransferLogBytes = read.Size("snapshot.transfer-log-size", 0, 64L << 30),
             ArchiveShare = read.Share("snapshot.archive-share", 0, 1),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
+            HasStrictReadiness = read.Switch("strict-readiness"),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Backups = BackupSettings.Create(read, raft.GetString("backup.folder", "")),
             HoldsEffects = read.Switch("hold-effects"),

@@ -31,11 +31,10 @@ internal static class NodeChecks
             var facts = group.Facts(asShards);
             var isReported = group.Own.Location is { } placed
                 && (placed.IsServed || placed.Entry is not null || facts.Problems.Count > 0);
-            var asks = facts.IsElsewhere
-                ? probe != HealthProbe.Live && !isReported
-                : probe == HealthProbe.Serving && group.Own.CannotServe
-                    && Ready(group).Status == HealthStatus.Unhealthy;
-            return asks ? facts with { OthersServe = await ReachesMajority(group).ConfigureAwait(false) } : facts;
+            if (facts.IsElsewhere ? probe == HealthProbe.Live || isReported : probe != HealthProbe.Serving)
+                return facts;
+            var asks = facts.IsElsewhere || (group.Own.CannotServe && Ready(group).Status == HealthStatus.Unhealthy);
+            return facts with { OthersServe = asks && await ReachesMajority(group).ConfigureAwait(false) };
         }
     }
 

@@ -165,10 +165,11 @@ internal sealed partial class Leader : Role
     internal override long IncarnationOf(NodeId member) => base.IncarnationOf(member) is var written && written == 0
         && Ledger.Configuration.IsVoter(member) ? _replication.IncarnationOf(member) : written;
 
-    internal override void RecordIncarnation(NodeId from, PeerMessage message, long incarnation, Turn turn)
+    internal override void RecordSender(Received received, Turn turn)
     {
-        if (_replication.RecordIncarnation(from, message, incarnation))
+        if (_replication.RecordIncarnation(received.From, received.Message, received.Incarnation))
             BeginRound(turn);
+        _change.RecordApplied(received);
     }
 
     internal override void OnReplyOfOtherDisk(NodeId from) => _peers.GetValueOrDefault(from)?.HasOtherDisk = true;

@@ -207,7 +207,7 @@ internal abstract class Role(Replica replica)
 
         replica.Founding.Heard(received, turn.Now);
         replica.Levels.Heard(received);
-        RecordIncarnation(from, message, incarnation, turn);
+        RecordSender(received, turn);
         if (message is RequestVote request)
             HandleRequestVote(received, request, turn);
         else if (message.Term < Ledger.Term && message is not VoteReply)
@@ -235,8 +235,8 @@ internal abstract class Role(Replica replica)
     internal virtual long IncarnationOf(NodeId member) =>
         Ledger.Configuration.Members.TryGetValue(member, out var known) ? known.Incarnation : 0;
 
-    /// <summary>Records the disk of a member.</summary>
-    internal virtual void RecordIncarnation(NodeId from, PeerMessage message, long incarnation, Turn turn)
+    /// <summary>Records the disk of a member, and what it has applied.</summary>
+    internal virtual void RecordSender(Received received, Turn turn)
     {
     }
 

@@ -32,6 +32,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
     public int StoredVersion { get; init; }
 
+    /// <summary>See <see cref="PeerEnvelope.HasApplied"/>.</summary>
+    public long? HasApplied { get; init; }
+
     /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
     public IReadOnlyList<int>? Classes { get; init; }
 
@@ -55,6 +58,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             Shortage = envelope.Shortage,
             StoredVersion = envelope.StoredVersion,
             Classes = envelope.Classes,
+            HasApplied = envelope.HasApplied,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };

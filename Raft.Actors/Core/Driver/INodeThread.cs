@@ -44,6 +44,9 @@ internal interface INodeThread
     /// <summary>Stops the node. See <see cref="INodeEffects.Stop"/>.</summary>
     void Stop(string reason, Exception? cause);
 
+    /// <summary>Stops the node, because nothing can repair its damaged data.</summary>
+    void StopForDamage(string reason);
+
     /// <summary>Stops the node. See <see cref="INodeEffects.StopForStorage"/>.</summary>
     void StopForStorage(string reason);
 }

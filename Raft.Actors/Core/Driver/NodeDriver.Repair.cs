@@ -4,11 +4,35 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Driver;
 
 /// <summary>
-/// Discards a damaged state and restarts the node. <see cref="StateRepair"/> takes over after that restart.
+/// What a node does with a state that it cannot use: it stops, or discards a damaged one and restarts.
+/// <see cref="StateRepair"/> takes over after that restart.
 /// </summary>
 internal sealed partial class NodeDriver
 {
     private const string Replacing = "this node is replacing its state";
+
+    private StopCause _stopCause;
+
+    /// <summary>Why the node stops, given the exception that <see cref="INodeEffects.Stop"/> has got.</summary>
+    public StopCause CauseOf(Exception? failure) => failure?.GetBaseException() switch
+    {
+        Machines.MissingClassException or TooOldException => StopCause.WrongRelease,
+        DamagedFileException => StopCause.Damage,
+        _ => _stopCause,
+    };
+
+    public void StopForDamage(string reason)
+    {
+        _stopCause = StopCause.Damage;
+        Stop(reason, null);
+    }
+
+    /// <summary>Stops the node, because its state machine has thrown on an entry.</summary>
+    public void StopAt(LogEntry entry, Exception broken)
+    {
+        _stopCause = entry.Index <= _mark.Stored?.Digest?.Index ? StopCause.Failure : StopCause.NewEntry;
+        Stop(Replay.Explain(entry, broken), broken);
+    }
 
     public void DiscardState(string reason)
     {
@@ -58,7 +82,7 @@ internal sealed partial class NodeDriver
             return null;
         if (_repair.Begin(reason) is { } hopeless)
         {
-            Stop(hopeless, null);
+            StopForDamage(hopeless);
             return null;
         }
 

@@ -51,6 +51,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     public PeerEnvelope Envelope(NodeId to, PeerMessage message) =>
         new(node.Settings.ClusterId, node.Settings.Node, Ledger.Bootstrap!.Incarnation, to, message)
         {
+            HasApplied = message is not AppendReply ? null : node.Applier.IsRestoring ? 0 : node.Applier.AppliedIndex,
             Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
             LibraryLevel = node.Settings.LibraryLevel,

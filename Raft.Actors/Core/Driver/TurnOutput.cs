@@ -41,7 +41,7 @@ internal sealed class TurnOutput(
                 if (DamagedFileException.In(broken) is { } damage)
                     node.Discard(damage.Message);
                 else
-                    node.Stop(node.Replay.Explain(entry, broken), broken);
+                    node.StopAt(entry, broken);
                 return false;
             }
 

@@ -47,6 +47,11 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// <summary>The levels at which the classes of the sender's machine begin; null without successors.</summary>
     internal IReadOnlyList<int>? Classes { get; init; }
 
+    /// <summary>
+    /// With an <see cref="AppendReply"/>: the last entry that the sender has applied. Null before 0.7.0.
+    /// </summary>
+    internal long? HasApplied { get; init; }
+
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     internal Memory.Shortage Shortage { get; init; }
 }

@@ -151,6 +151,9 @@ internal enum ReplicaTraits
 
     /// <summary>It has no snapshot since the last activation, so a copy of it still needs an earlier class.</summary>
     EarlierClass = 1 << 10,
+
+    /// <summary>It has stopped, and its release may be the cause: see <see cref="StopCauses.BlamesRelease"/>.</summary>
+    Failed = 1 << 11,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>
@@ -163,6 +166,9 @@ internal sealed record ReplicaReport(int Shard, ReplicaTraits Traits, long Histo
 {
     /// <summary>What it knows as the leader, or null.</summary>
     public LeaderReport? Lead { get; init; }
+
+    /// <summary>Why it has failed, or an empty text. It may quote the state. Only the first few have one.</summary>
+    internal string Failure { get; init; } = "";
 
     public bool Has(ReplicaTraits any) => (Traits & any) != 0;
 

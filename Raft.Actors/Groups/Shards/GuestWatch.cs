@@ -36,20 +36,23 @@ internal sealed class GuestWatch(ShardSet set) : UntypedActor, IWithTimers
         }
     }
 
-    /// <summary>A status, unlike a read, leaves an idle leader idle.</summary>
-    private static async Task<(RaftGroup, bool)> IsServed(RaftGroup shard)
+    /// <summary>The status of a member with a leader, or null. Unlike a read, it leaves an idle leader idle.</summary>
+    public static async Task<NodeStatus?> ServingStatus(RaftGroup shard)
     {
         try
         {
             var status = await shard.Client.AnyMember.Submit(RemoteNodes.AnyStatus, Interval, default)
                 .ConfigureAwait(false);
-            return (shard, status.Leader is not null);
+            return status.Leader is null ? null : status;
         }
         catch (Exception silent) when (silent is TimeoutException or InvalidOperationException)
         {
-            return (shard, false);
+            return null;
         }
     }
+
+    private static async Task<(RaftGroup, bool)> IsServed(RaftGroup shard) =>
+        (shard, await ServingStatus(shard).ConfigureAwait(false) is not null);
 
     private static Symptom Missing(RaftGroup shard) => new(
         ProblemCode.ShardMissing, null,

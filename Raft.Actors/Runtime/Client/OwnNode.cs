@@ -58,7 +58,8 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         (Link.History is not null || LearnsHistory) && Known.Any(known => known.Members.Keys.Any(one => one != Id));
 
     /// <summary>Why it has stopped, or null while it runs.</summary>
-    public StopCause? StopCause => Stopped.IsCompleted ? Link.Health.StopCause : null;
+    public StopCause? StopCause =>
+        Stopped.IsFaulted ? Link.Health.StopCause : Stopped.IsCompleted ? Protocol.StopCause.Requested : null;
 
     /// <summary>The reason if it has stopped, as a sentence; otherwise null.</summary>
     public string? EndedBecause => Stopped switch

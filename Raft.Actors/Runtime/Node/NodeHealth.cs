@@ -66,7 +66,10 @@ internal sealed class NodeHealth(TimeProvider time)
     /// <summary>Why the node has failed. It is set before the node stops.</summary>
     public StopCause StopCause { get; set; }
 
-    /// <summary>Whether the node has been ready since its process started, or replaces an earlier node there.</summary>
+    /// <summary>
+    /// Whether the start of its host no longer waits for the node: it has been ready, replaces an earlier one, or has
+    /// nothing to prove.
+    /// </summary>
     public bool HasCaughtUp
     {
         get => _hasCaughtUp;
@@ -93,13 +96,16 @@ internal sealed class NodeHealth(TimeProvider time)
     public void Report(object source, Symptom[] symptoms) => ImmutableInterlocked.Update(
         ref _reported, all => symptoms.Length == 0 ? all.Remove(source) : all.SetItem(source, symptoms));
 
+    /// <inheritdoc cref="HealthFacts.IsHanging"/>
+    public bool IsHanging(Driver.NodeSettings node) => _shown is { At: var at }
+        && time.GetElapsedTime(at) > LongestTurn + (2 * (node.Consensus.IdlePause + node.Consensus.ElectionTimeoutMax));
+
     /// <summary>The status as of a recent turn, with all symptoms. An old one is no evidence of health.</summary>
     public NodeStatus Known(Driver.NodeSettings node, bool cannotServe)
     {
-        var (status, at) = _shown ?? new(NodeStatus.Unstarted(node.Node), 0);
+        var status = _shown?.Status ?? NodeStatus.Unstarted(node.Node);
         var outside = Symptoms(node.Node, cannotServe);
-        var longest = LongestTurn + (2 * (node.Consensus.IdlePause + node.Consensus.ElectionTimeoutMax));
-        if (status.Serving.IsReady && time.GetElapsedTime(at) > longest)
+        if (status.Serving.IsReady && IsHanging(node))
             outside = outside.Append(ServingSymptoms.Hanging(node.Node));
         return status with { Symptoms = [.. status.Symptoms, .. outside] };
     }

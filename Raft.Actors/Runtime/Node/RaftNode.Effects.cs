@@ -164,18 +164,16 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public void Restart() => Self.Tell(RestartNow.Instance);
 
-    public void Stop(string reason, Exception? cause)
+    public void Stop(string reason, Exception? cause) => Stop(reason, cause, _driver.CauseOf(cause));
+
+    public void StopForStorage(string reason, Exception? cause) => Stop(reason, cause, StopCause.Storage);
+
+    private void Stop(string reason, Exception? cause, StopCause kind)
     {
-        if (cause?.GetBaseException() is Machines.MissingClassException or TooOldException)
-            _setup.Link.Health.StopCause = StopCause.WrongRelease;
+        if (_setup.Link.Health.StopCause != StopCause.Storage)
+            _setup.Link.Health.StopCause = kind;
         Context.Parent.Tell(new NodeFailed(reason, cause));
         Context.Stop(Self);
-    }
-
-    public void StopForStorage(string reason, Exception? cause)
-    {
-        _setup.Link.Health.StopCause = StopCause.Storage;
-        Stop(reason, cause);
     }
 
     private SecondCopy? FindSecondCopy()

@@ -203,7 +203,9 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             : record == SnapshotManifest
                 ? $"the latest snapshot of {PersistenceId} cannot be read"
                 : $"the journal of {PersistenceId} cannot be read after event {LastSequenceNr}";
-        Stop($"{what}: {reason.Message}", reason);
+        // No code of the application runs here. But a record with the right checksum may be of a later version.
+        var isDamaged = reason is not (ConfigurationException or UnreadableMessageException);
+        Stop($"{what}: {reason.Message}", reason, isDamaged ? StopCause.Damage : StopCause.Failure);
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>

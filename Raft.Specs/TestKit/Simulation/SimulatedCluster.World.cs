@@ -153,7 +153,7 @@ internal sealed partial class SimulatedCluster
         last = Now + delay > last ? Now + delay : last;
         var (received, disks) = (Received.Of(from.Envelope(to.Id, message), from), to.Disks);
         if (from.IsOld)
-            received = received with { Epoch = null, Level = null, LibraryLevel = 0 };
+            received = received with { Epoch = null, Level = null, LibraryLevel = 0, HasApplied = null };
         if (from.RunsOldVersion == true || to.RunsOldVersion == true)
             received = received with { History = null };
         if (from.IsOld)

@@ -68,7 +68,7 @@ internal sealed class MembershipChange(
     {
         if (!MayContinue)
             return null;
-        var next = Reconfiguration.Next(Configuration, committed: true, node => HasCaughtUp(node, now))
+        var next = Reconfiguration.Next(Configuration, committed: true, node => MayVote(node, now))
             ?? NextForOneNode();
         return next is { IsJoint: true } && !next.Voters.IsSupersetOf(next.Outgoing)
             && Quorum.Count(next.Voters, node => HasConfiguration(node)) != VoteResult.Won
@@ -151,6 +151,14 @@ internal sealed class MembershipChange(
         var identified = Reconfiguration.Identify(Configuration, replication.IncarnationOf, replica.Levels.Of);
         IsInProgress = identified is not null;
         return identified;
+    }
+
+    /// <summary>Records what a member has applied. An older reply may be from another disk or release.</summary>
+    public void RecordApplied(Received received)
+    {
+        if (received.Message is AppendReply reply && reply.Term == replica.Ledger.Term
+            && peers.TryGetValue(received.From, out var progress) && reply.Round >= progress.FirstRound)
+            progress.Applied = received.HasApplied;
     }
 
     /// <summary>This node is not the leader any more: the outcome of the change is unknown.</summary>
@@ -324,6 +332,22 @@ internal sealed class MembershipChange(
         return (change.ExpectedConfiguration is { } seen && !Reconfiguration.AreSame(Configuration, seen))
             || index > ledger.Log.LastIndex
             || (index != 0 && !Reconfiguration.AreSame(Configuration, ledger.ConfigurationAt(index)));
+    }
+
+    /// <summary>
+    /// Whether a learner may become a voter. Any release can store entries, so it must also have applied them. Its
+    /// replies leave before it applies, and so always lag under load. Its goal is therefore fixed when its log has
+    /// caught up: all that is committed by then, which includes the entry that has added it.
+    /// </summary>
+    private bool MayVote(NodeId node, TimeSpan now)
+    {
+        if (!HasCaughtUp(node, now))
+            return false;
+        if (peers.GetValueOrDefault(node) is not { Applied: { } applied } progress)
+            return true;
+        if (progress.MustApply < Math.Max(replica.Ledger.ConfigurationIndex, noOpIndex))
+            progress.MustApply = replica.CommitIndex;
+        return applied >= progress.MustApply;
     }
 
     /// <summary>

@@ -54,6 +54,12 @@ internal sealed class Progress(long next, long firstRound = 0)
     /// <summary>The incarnation of the follower's disk, or 0 if it has not answered yet.</summary>
     public long Incarnation { get; set; }
 
+    /// <summary>The last entry that the follower has applied; null if its version does not tell.</summary>
+    public long? Applied { get; set; } = 0;
+
+    /// <summary>For a learner that is to vote: the commit index at the time when its log had caught up, or 0.</summary>
+    public long MustApply { get; set; }
+
     /// <summary>Whether its latest answer came from another disk than the member's, and so was ignored.</summary>
     public bool HasOtherDisk
     {

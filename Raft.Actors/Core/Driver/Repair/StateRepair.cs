@@ -106,7 +106,7 @@ internal sealed class StateRepair(
             return;
         var lost = node.Role.Replica.Lost;
         if (lost.HasNoCopy)
-            thread.Stop(WithoutCopy(_reason), null);
+            thread.StopForDamage(WithoutCopy(_reason));
         else if (!lost.LacksState && node.Applier.AppliedIndex >= lost.State!.Committed)
         {
             _isUnderWay = false;

@@ -13,20 +13,10 @@ namespace Raft.Actors.Protocol;
 /// <param name="OthersServe">Whether other members are known to serve in its place.</param>
 /// <param name="IsNewBesideHistory">Whether a release has added the group, which waits for its bootstrap.</param>
 /// <param name="Autopilot">What autopilot or placement does or waits for, or null.</param>
+/// <param name="NeedsEvidence">Whether its starting host waits until it has applied its log.</param>
+/// <param name="IsHanging">Whether it has a role, and has not ended a turn for a long time.</param>
 internal sealed record HealthFacts(
     NodeId Node, IReadOnlyList<GroupProblem> Problems, bool ShowsDetails = false, string? Shard = null,
     NodeId? Leader = null, Serving Serving = default, StopCause? Stop = null, TimeSpan? StartingFor = null,
-    bool IsElsewhere = false, bool OthersServe = false, bool IsNewBesideHistory = false, string? Autopilot = null);
-
-/// <summary>Why a node has stopped.</summary>
-internal enum StopCause
-{
-    /// <summary>Any cause that has no value of its own.</summary>
-    Failure,
-
-    /// <summary>Its journal has failed, or its disk hangs. A restart can cure that.</summary>
-    Storage,
-
-    /// <summary>Its release is too old for its data, or has deleted their class.</summary>
-    WrongRelease,
-}
+    bool IsElsewhere = false, bool OthersServe = false, bool IsNewBesideHistory = false, string? Autopilot = null,
+    bool NeedsEvidence = false, bool IsHanging = false);

@@ -28,7 +28,7 @@ internal static class HostHealth
         var unwell = (from node in nodes
                       let verdict = OfNode(probe, node)
                       where verdict.Status != Healthy
-                      let failsHost = (verdict.Status == Unhealthy && FailsHost(node))
+                      let failsHost = (verdict.Status == Unhealthy && FailsHost(probe, node))
                           || (probe == HealthProbe.Ready && node.Problems.Any(one => one.Code.HaltsRollout()))
                       orderby !failsHost, verdict.Status
                       select (Node: node, verdict.Status, verdict.Why, FailsHost: failsHost)).ToList();
@@ -87,12 +87,24 @@ internal static class HostHealth
         };
     }
 
-    /// <summary>Whether a shard that does not serve takes its whole host out of service.</summary>
-    private static bool FailsHost(HealthFacts node) => node.Stop is not null
-        ? node.Stop == StopCause.Storage
-        : node is { IsElsewhere: false, StartingFor: { } age, Serving: var serving }
-            && !serving.Has(Blockers.Diverged | Blockers.Repairing)
-            && (age < LongestStart || (serving.Has(Blockers.Behind) && !serving.IsStalled));
+    /// <summary>
+    /// Whether a shard that does not serve takes its whole host out of service. A rollout takes <c>ready</c> as the
+    /// permission to replace the next host, so a starting host has to show that its release can run its replicas.
+    /// </summary>
+    private static bool FailsHost(HealthProbe probe, HealthFacts node)
+    {
+        var (serving, needsEvidence) = (node.Serving, node.NeedsEvidence && probe == HealthProbe.Ready);
+        return node switch
+        {
+            { Stop: StopCause.Storage } => true,
+            { IsElsewhere: true } or { StartingFor: null } => false,
+            { Stop: not null } => needsEvidence && node.Stop.BlamesRelease(),
+            _ when serving.Has(Blockers.Diverged | Blockers.Repairing) => false,
+            _ when node.StartingFor < LongestStart || (serving.Has(Blockers.Behind) && !serving.IsStalled) => true,
+            _ => needsEvidence && serving.Has(Blockers.NotReplayed)
+                && (node.IsHanging ? node.OthersServe : !serving.IsStalled),
+        };
+    }
 
     private static Dictionary<string, object> DataOf(IEnumerable<ProblemCode> codes) =>
         new() { ["problems"] = codes.Distinct().Select(code => code.Name()).ToArray() };

@@ -64,6 +64,7 @@ internal static class PeerCodec
         // The level of the first class is 0, which would not be written.
         foreach (var level in envelope.Classes ?? [])
             to.Number(46, level + 1);
+        to.NumberOrNull(60, envelope.HasApplied);
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -72,7 +73,7 @@ internal static class PeerCodec
         NodeId? sender = null, receiver = null;
         long incarnation = 0, utcMs = 0;
         string? traceParent = null;
-        long? epoch = null, level = null;
+        long? epoch = null, level = null, applied = null;
         HistoryClaim? history = null;
         int shards = 0, shortage = 0, library = 0, stored = 0;
         List<int>? classes = null;
@@ -95,6 +96,7 @@ internal static class PeerCodec
                 case 40: shortage = from.SmallNumber(); break;
                 case 45: stored = from.SmallNumber(); break;
                 case 46: (classes ??= []).Add(from.SmallNumber() - 1); break;
+                case 60: applied = from.Number(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -119,6 +121,7 @@ internal static class PeerCodec
             Shortage = (Memory.Shortage)shortage,
             StoredVersion = stored,
             Classes = classes,
+            HasApplied = applied,
         };
     }
 

@@ -237,6 +237,7 @@ internal static class PlacementCodec
         to.NumberOrNull(4, replica.Epoch);
         to.Number(5, replica.Start);
         WriteAll<LeaderReport>(to, 6, replica.Lead is { } lead ? [lead] : [], Write);
+        to.Text(60, SymptomCodec.Writable(replica.Failure));
     }
 
     private static ReplicaReport ReadReplica(WireReader from)
@@ -244,6 +245,7 @@ internal static class PlacementCodec
         var (shard, traits, history, start) = (0, ReplicaTraits.None, 0L, 0L);
         long? epoch = null;
         LeaderReport? lead = null;
+        var failure = "";
         while (from.Next())
         {
             switch (from.Field)
@@ -254,11 +256,12 @@ internal static class PlacementCodec
                 case 4: epoch = from.Number(); break;
                 case 5: start = from.Number(); break;
                 case 6: lead = ReadLead(from.Message()); break;
+                case 60: failure = from.Text(); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new(shard, traits, history, epoch, start) { Lead = lead };
+        return new(shard, traits, history, epoch, start) { Lead = lead, Failure = failure };
     }
 
     private static void Write(WireWriter to, LeaderReport lead)

@@ -61,6 +61,7 @@ internal static class ShardCodec
         to.Number(7, (int)report.Refusal);
         LogCodec.Write(to, 8, report.Current);
         to.Number(15, report.History);
+        to.Number(60, report.HasStopped ? 1 : 0);
     }
 
     private static ShardReport ReadReport(WireReader from)
@@ -68,7 +69,7 @@ internal static class ShardCodec
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
         var (hosts, current) = (ClusterConfiguration.Empty, ClusterConfiguration.Empty);
         var (lastTerm, refusal) = (0L, ShardRefusal.Other);
-        var history = 0L;
+        var (history, hasStopped) = (0L, false);
         while (from.Next())
         {
             switch (from.Field)
@@ -82,6 +83,7 @@ internal static class ShardCodec
                 case 7: refusal = (ShardRefusal)from.SmallNumber(); break;
                 case 8: current = LogCodec.ReadConfiguration(from.Message()); break;
                 case 15: history = from.Number(); break;
+                case 60: hasStopped = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -93,6 +95,7 @@ internal static class ShardCodec
             Refusal = refusal,
             Current = current,
             History = history,
+            HasStopped = hasStopped,
         };
     }
 }

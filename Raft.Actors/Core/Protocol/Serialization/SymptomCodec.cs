@@ -41,6 +41,6 @@ internal static class SymptomCodec
     }
 
     // The message of an exception can have half of a surrogate pair.
-    private static string Writable(string? text) =>
+    public static string Writable(string? text) =>
         System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text ?? ""));
 }

@@ -18,6 +18,9 @@ internal sealed class PlacementHost(
     /// <summary>A dead host gets only some of the reports. It may be an old majority behind a partition.</summary>
     private const int RoundsForDead = 10;
 
+    /// <summary>A report has room for so many messages of failures, each with so many characters.</summary>
+    private const int MostFailures = 8, LongestFailure = 600;
+
     private readonly SetRecord _record = new(settings, stored, random);
     private readonly HostWatch _watch = new(settings);
     private readonly Debouncer<(int Shard, NodeId Member)> _silentMembers = new();
@@ -95,6 +98,7 @@ internal sealed class PlacementHost(
             _unserved.Keep(set.Shards.Where(one => locations[one.Index] is { IsSetFounded: true, IsServed: false })
             .Select(one => one.Index), now, settings.ReportLife);
         var notRebuilt = set.IsFounded ? _gate.Awaited(set, own) : [];
+        var held = Own(set, own, NodeStage.Waiting).Where(one => IsHeld(set, one, own)).Select(Index).ToList();
         var summary = problems.Summary();
         _record.AwaitsRebuild = _gate.AwaitsRebuild;
         return new(set, plan, Complete(report, set))
@@ -106,7 +110,8 @@ internal sealed class PlacementHost(
             Summary = summary,
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
-            IsHolding = Own(set, own, NodeStage.Waiting).Any(one => IsHeld(set, one, own)),
+            IsHolding = held.Count > 0,
+            Excused = held.Concat(_gate.FailedEverywhere(set, own)).ToHashSet(),
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
@@ -134,6 +139,8 @@ internal sealed class PlacementHost(
             where symptom is { Code: ProblemCode.MemberSilent, Member: not null }
             select (held.Index, symptom.Member!.Value),
             now, settings.Stabilisation > settings.ReportLife ? settings.Stabilisation : settings.ReportLife);
+        var failures = own.Replicas.Index().Where(held => held.Item.Failure != "").Take(MostFailures).ToDictionary(
+            held => held.Index, held => held.Item.Failure[..Math.Min(held.Item.Failure.Length, LongestFailure)]);
         return new(settings.ClusterId, settings.Shards, settings.Node, random, ++_sequence)
         {
             IsSteady = now - startedAt >= settings.Stabilisation,
@@ -143,7 +150,10 @@ internal sealed class PlacementHost(
             Replicas =
             [
                 .. own.Replicas.Index().Where(held => !held.Item.IsBlank)
-                    .Select(held => held.Item.Report(held.Index, member => silent.Contains((held.Index, member)))),
+                    .Select(held => held.Item.Report(held.Index, member => silent.Contains((held.Index, member))) with
+                    {
+                        Failure = failures.GetValueOrDefault(held.Index, ""),
+                    }),
             ],
         };
     }

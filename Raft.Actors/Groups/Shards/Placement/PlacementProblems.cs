@@ -172,6 +172,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         foreach (var (host, replica) in shard.Replicas.OrderBy(held => held.Key))
         {
             var setAside = $"set that copy aside: raft remove {host} --group {set.NameOf(shard)}";
+            var cause = replica.Failure == "" ? null : replica.Failure;
             if (shard.IsOutdated(replica))
                 yield return new(
                     ProblemCode.OtherHistory, host,
@@ -183,6 +184,15 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 };
             else if (!shard.IsCurrent(replica) && !replica.Has(ReplicaTraits.Unjoined | ReplicaTraits.Starting))
                 yield return new(ProblemCode.OtherHistory, host, $"{host} has a replica {NodeStatus.OfOtherHistory}");
+            else if (shard.Entry is not null && !shard.Members.IsVoter(host) && replica.Has(ReplicaTraits.Failed))
+                yield return new(
+                    ProblemCode.PlacementBlocked, host,
+                    $"The shard does not move to {host}, because its copy there has failed.")
+                {
+                    Detail = cause,
+                    Advice = "Restart that host with a release that can read the shard's data. If the copy is only "
+                        + $"left over from an earlier move, {setAside}",
+                };
             else if (shard.Entry is not null && !shard.Members.IsMember(host)
                 && replica.Has(ReplicaTraits.Stopped | ReplicaTraits.Differs) && replica.Has(ReplicaTraits.HasData))
                 yield return new(
@@ -197,8 +207,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                     ProblemCode.PlacementBlocked, host,
                     $"The replica on {host} has stopped, and is not rebuilt elsewhere while that host runs.")
                 {
-                    Advice = "The host's log says why, for example a full disk. Remove the cause and restart it, or "
-                        + $"drain it: raft remove {host} --group {set.Settings.Set}",
+                    Detail = cause,
+                    Advice = "The host's log says why, for example a faulty release or a full disk. Remove the cause "
+                        + $"and restart it, or drain it: raft remove {host} --group {set.Settings.Set}",
                 };
         }
     }

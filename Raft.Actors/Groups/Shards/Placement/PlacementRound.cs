@@ -34,6 +34,11 @@ internal sealed record PlacementRound(SetView View, PlacementPlan Plan, HostRepo
     public required bool IsHolding { get; init; }
 
     /// <summary>
+    /// The shards whose replicas need not prove this host's release: they are held, or have failed on all their hosts.
+    /// </summary>
+    public required IReadOnlySet<int> Excused { get; init; }
+
+    /// <summary>
     /// The shards whose nodes must stop and keep their data, because a later history has replaced it.
     /// </summary>
     public required IReadOnlyList<int> Outdated { get; init; }

@@ -37,6 +37,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
     /// <summary>Why it has stopped, or null.</summary>
     public StopCause? Stop { get; init; }
 
+    /// <summary>The message of its failure, or an empty text.</summary>
+    public string Failure { get; init; } = "";
+
     /// <summary>Whether it has read a disk with nothing of the shard on it.</summary>
     public bool IsBlank => Stage is NodeStage.Waiting or NodeStage.Running
         && LastIndex == 0 && History == 0 && Members.Members.IsEmpty;
@@ -63,6 +66,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
         var isStarting = Stage is NodeStage.Reading or NodeStage.Waiting or NodeStage.Deleted;
         var traits = If(isStarting, ReplicaTraits.Starting)
             | If(Stage is NodeStage.Stopped or NodeStage.Refused, ReplicaTraits.Stopped)
+            | If(Stage == NodeStage.Stopped && Stop.BlamesRelease(), ReplicaTraits.Failed)
             | If(LastIndex > 0, ReplicaTraits.HasData)
             | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)

@@ -68,6 +68,12 @@ internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictiona
     /// <summary>Whether a later history has replaced that of a replica.</summary>
     public bool IsOutdated(ReplicaReport replica) => !IsCurrent(replica) && replica.Start < Entry!.Rank;
 
+    /// <summary>The number of its voters whose hosts report that they have stopped.</summary>
+    public int StoppedVoters =>
+        Members.Voters.Count(voter => Replicas.GetValueOrDefault(voter)?.Has(ReplicaTraits.Stopped) == true);
+
+    public bool HasFailedOn(NodeId host) => Replicas.GetValueOrDefault(host)?.Has(ReplicaTraits.Failed) == true;
+
     /// <summary>Whether a host reports a node of the present history that has a role.</summary>
     public bool RunsOn(NodeId host) => Replicas.GetValueOrDefault(host) is { } replica && IsCurrent(replica)
         && !replica.Has(ReplicaTraits.Starting | ReplicaTraits.Stopped);

@@ -13,7 +13,7 @@ namespace Raft.Actors.Placement;
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
 internal sealed class StartGate(int shards, bool awaitsRebuild = false)
 {
-    private readonly HashSet<int> _awaited = [], _passed = [];
+    private readonly HashSet<int> _awaited = [], _passed = [], _received = [], _failed = [];
     private bool? _wasEmpty = awaitsRebuild ? true : null;
 
     /// <inheritdoc cref="PlacementStored.AwaitsRebuild"/>
@@ -39,12 +39,36 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
         {
             if (wasEmpty || Lacks(set.Settings.Node, shard, own.Replicas[shard.Index]))
                 _awaited.Add(shard.Index);
-            if (_awaited.Contains(shard.Index) ? IsWhole(set, shard) : OwesNothing(set.Settings.Node, shard))
+            if (own.Replicas[shard.Index].IsBlank)
+                _received.Add(shard.Index);
+            // The shard becomes whole on other hosts, and the next empty one would lose another copy.
+            if (_received.Contains(shard.Index) && shard.HasFailedOn(set.Settings.Node) && !NeedsCure(shard))
+                continue;
+            if (_awaited.Contains(shard.Index) ? IsWhole(set, shard) || NeedsCure(shard)
+                : OwesNothing(set.Settings.Node, shard))
                 _passed.Add(shard.Index);
         }
 
         return [.. _awaited.Except(_passed).Order()];
     }
+
+    /// <summary>
+    /// The shards that have failed here and on their other hosts. They stay in the list while those get the cure.
+    /// </summary>
+    public IEnumerable<int> FailedEverywhere(SetView set, HostFacts own)
+    {
+        _failed.UnionWith(
+            from shard in set.Shards
+            let cause = own.Replicas[shard.Index].Stop
+            where cause.BlamesRelease() && cause.HasFailedEverywhere(shard.StoppedVoters, shard.Members.Voters.Count)
+            select shard.Index);
+        return _failed;
+    }
+
+    /// <summary>Whether a shard has lost no copy, but most have stopped. Only another release can help it.</summary>
+    private static bool NeedsCure(ShardView shard) => 2 * shard.StoppedVoters > shard.Members.Voters.Count
+        && shard.Members.Voters.All(voter =>
+            shard.Replicas.GetValueOrDefault(voter)?.Has(ReplicaTraits.HasData) == true);
 
     private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) => IsReplaced(self, shard, own)
         || (shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)));

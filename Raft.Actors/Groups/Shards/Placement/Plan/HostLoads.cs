@@ -25,6 +25,8 @@ internal sealed class HostLoads
         });
         foreach (var shard in set.Shards)
         {
+            foreach (var host in shard.Replicas.Keys.Where(host => shard.HasFailedOn(host) && shard.IsServed))
+                _loads[host].IsSuspect = true;
             foreach (var voter in shard.NextVoters)
             {
                 _loads[voter].Replicas++;
@@ -36,13 +38,20 @@ internal sealed class HostLoads
 
     public int CountOf(NodeId host) => _loads[host].Replicas;
 
+    /// <summary>
+    /// Whether a shard that works elsewhere has failed on a host. The next command could stop any other shard there, so
+    /// the host gets only replicas that are needed, and that no other host can take.
+    /// </summary>
+    public bool IsSuspect(NodeId host) => _loads[host].IsSuspect;
+
     /// <summary>The hosts that can take a replica of a shard with a leader, the best first.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="leaving">The voter whose place it takes, or null.</param>
     public IEnumerable<NodeId> BestFor(ShardView shard, NodeId? leaving) =>
         from host in _set.Hosts
         where !shard.Members.IsVoter(host.Node) && CanTake(shard, host.Node, leaving)
-        orderby ZoneMates(shard.Members.Voters, host.Node, leaving), !HasCopy(shard, host.Node), CountOf(host.Node)
+        orderby IsSuspect(host.Node), ZoneMates(shard.Members.Voters, host.Node, leaving), !HasCopy(shard, host.Node),
+            CountOf(host.Node)
         select host.Node;
 
     /// <summary>Whether a host may get a replica of a shard with a leader.</summary>
@@ -120,5 +129,7 @@ internal sealed class HostLoads
         public long DiskRoom { get; set; }
 
         public bool ChangesPast { get; init; }
+
+        public bool IsSuspect { get; set; }
     }
 }

@@ -104,7 +104,8 @@ internal sealed class PlacementPlan
             return false;
         var arrivals = shard.NextVoters.Except(shard.Members.Voters).ToList();
         // An arrival that has just started again has not checked its replay, and cannot until it has caught up.
-        var why = arrivals.Where(host => !IsUsable(shard, host)).Select(host => $"{host} cannot take it")
+        var why = arrivals.Where(host => !IsUsable(shard, host))
+            .Select(host => shard.HasFailedOn(host) ? $"it has failed on {host}" : $"{host} cannot take it")
             .FirstOrDefault()
                 ?? (shard.Members.Voters.Any(voter => Differs(shard, voter)) ? _set.WhyFrozen(shard) : null);
         return why is null || Add(
@@ -171,7 +172,7 @@ internal sealed class PlacementPlan
         var (voters, leaving) = (shard.Members.Voters, MostCrowded(shard));
         return _loads.ZoneMates(voters, leaving) is > 0 and var mates
             && _loads.BestFor(shard, leaving).Take(1).ToList() is [var best]
-            && _loads.ZoneMates(voters, best, leaving) < mates
+            && _loads.ZoneMates(voters, best, leaving) < mates && !_loads.IsSuspect(best)
             && Move(shard, leaving, best, $"{leaving} shares its zone with another replica");
     }
 
@@ -185,7 +186,7 @@ internal sealed class PlacementPlan
                 .ToList();
             var moves =
                 from to in hosts
-                where _set[to] is { IsRemoved: false, Report.IsSteady: true }
+                where _set[to] is { IsRemoved: false, Report.IsSteady: true } && !_loads.IsSuspect(to)
                 from source in Enumerable.Reverse(hosts).TakeWhile(one => _loads.CountOf(one) > _loads.CountOf(to) + 1)
                 from shard in _free.Where(one => one.Members.IsVoter(source) && !one.Members.IsVoter(to))
                     .OrderBy(one => (!HostLoads.HasCopy(one, to), one.Preferred == source))

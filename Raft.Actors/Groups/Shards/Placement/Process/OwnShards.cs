@@ -54,6 +54,10 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         if (known.IsBlank)
             link.Health.HasCaughtUp = true;
         return stage == NodeStage.Running ? known
-            : new(stage, known.Members, known.LastIndex, known.History) { Stop = group.Own.StopCause };
+            : new(stage, known.Members, known.LastIndex, known.History)
+            {
+                Stop = group.Own.StopCause,
+                Failure = group.Stopped.Exception?.InnerException?.Message ?? "",
+            };
     }
 }
