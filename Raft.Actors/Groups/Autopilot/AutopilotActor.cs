@@ -28,6 +28,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, Akka.Cluster.Member> _members = [];
     private readonly AutopilotDriver _driver;
+    private readonly ClusterDowning _downing;
     private readonly string _address;
     private readonly AutopilotMetrics _metrics;
     private readonly HostLoad _load = HostLoad.Of(Context.System);
@@ -41,6 +42,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
     {
         (_group, _node, _client, _settings, _report) = (group, node, client, settings, report);
         _metrics = new AutopilotMetrics(group, name);
+        _downing = new(_cluster, _log, $"Group {group}");
         _address = PlaceOf(_cluster.SelfAddress);
         _driver = new AutopilotDriver(settings, _address, answersWithin);
     }
@@ -86,8 +88,7 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
             // At once, so that a new leader does not report its last reason as a follower.
             case LeadershipChanged: RequestOwnStatus(); break;
             case ThisActorSystemQuarantinedEvent by when _members.ContainsKey(PlaceOf(by.RemoteAddress)):
-                _log.Warning("Group {0}: the cluster has removed this node. Start it again to return", _group);
-                _cluster.Down(_cluster.SelfAddress);
+                _downing.QuarantinedBy(by.RemoteAddress);
                 break;
             case ThisActorSystemQuarantinedEvent: break;
             case NodeStatus status: OnStatus(status); break;
@@ -159,21 +160,12 @@ internal sealed class AutopilotActor : UntypedActor, IWithTimers
         var decision = _driver.Decide(status, Now);
         _report(decision.Reason);
         _metrics.Show(decision.State);
-        if (decision.Lost is { } lost)
-            Down(_members[lost]);
+        _downing.Check(address => _driver.LivenessOf(address, status), Now);
         if (decision.State == AutopilotState.NeedsOperator && !_needsOperator)
             _log.Warning("Group {0}: {1}", _group, decision.Reason);
         _needsOperator = decision.State == AutopilotState.NeedsOperator;
         if (decision.Order is { } order && !_isOrdering)
             CarryOut(order, decision);
-    }
-
-    private void Down(Akka.Cluster.Member lost)
-    {
-        if (!_cluster.State.Unreachable.Contains(lost))
-            return;
-        _log.Info("Group {0}: removes {1} from the cluster, because it does not respond", _group, lost.Address);
-        _cluster.Down(lost.Address);
     }
 
     private void CarryOut(AutopilotRequest order, AutopilotDecision decision)

@@ -10,12 +10,6 @@ internal sealed record AutopilotDecision(string Reason, AutopilotRequest? Order 
     /// <summary>The state of autopilot, for metrics and alerts.</summary>
     public AutopilotState State { get; init; } = Order is null ? AutopilotState.Waits : AutopilotState.Acts;
 
-    /// <summary>
-    /// The address of a node that Akka.Cluster must remove (<c>Down</c>), or null. The node does not answer and is not
-    /// a member of the group. While Akka.Cluster waits for it, other nodes cannot join or leave completely.
-    /// </summary>
-    public string? Lost { get; init; }
-
     internal static AutopilotDecision Settled(string reason) => new(reason) { State = AutopilotState.Settled };
 
     internal static AutopilotDecision ForOperator(string reason) =>

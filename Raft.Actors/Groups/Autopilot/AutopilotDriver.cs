@@ -62,7 +62,7 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
                 ? AutopilotDecision.Settled($"The leader {leader} manages the members")
                 : new("No leader is known, and only a leader can change the members");
         _health.Update(own, now);
-        return Lead(own, now) with { Lost = Lost(own) };
+        return Lead(own, now);
     }
 
     /// <summary>
@@ -89,12 +89,19 @@ internal sealed class AutopilotDriver(AutopilotSettings settings, string address
     }
 
     /// <summary>
-    /// A silent address that no member of the group has, or null. It gets <c>dead-server</c> to answer, unless its node
-    /// has moved: while an address is unreachable, Akka.Cluster admits no process at an address that it has known.
+    /// What the <see cref="DowningRule"/> needs to know of an address. Only the leader declares one dead, and none that
+    /// a member of the group has. It gets <c>dead-server</c> to answer, unless its node has moved: while an address is
+    /// unreachable, Akka.Cluster admits no process at an address that it has known.
     /// </summary>
-    private string? Lost(NodeStatus own) => ClusterMembers.Nodes.FirstOrDefault(
-        n => (n.Unanswered * settings.Interval >= settings.DeadServer || (n.Unanswered > 1 && HasMoved(n, own)))
-            && own.Configuration.Members.Values.All(member => member.Place != n.Address))?.Address;
+    public Liveness LivenessOf(string place, NodeStatus own) => ClusterMembers.At(place) switch
+    {
+        null => Liveness.Unknown,
+        { Unanswered: <= 1 } => Liveness.Responds,
+        _ when own.Role != NodeRole.Leader || own.Configuration.Members.Values.Any(one => one.Place == place) =>
+            Liveness.Silent,
+        var former when HasMoved(former, own) => Liveness.Moved,
+        var silent => silent.Unanswered * settings.Interval >= settings.DeadServer ? Liveness.Dead : Liveness.Silent,
+    };
 
     private bool HasMoved(ClusterNode former, NodeStatus own) => former.Answer?.Node is { } name
         && own.Configuration.Members.TryGetValue(name, out var member) && ClusterMembers.At(member.Place)?.Name == name;

@@ -61,6 +61,7 @@ public sealed class PuritySpecs
 
     [Theory]
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
+    [InlineData("Groups/Autopilot/DowningRule.cs")]
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]
     [InlineData("Groups/Bootstrap/BootstrapRequest.cs")]
     [InlineData("Groups/Shards/Restore/RestoreLoss.cs")]

@@ -120,8 +120,11 @@ internal sealed class AutopilotSimulation
 
         var decision = process.Driver.Decide(process.Status, Now);
         process.Reason = decision.Reason;
-        if (decision.Lost is { } lost)
-            DownNode(lost);
+        var peers = All.Where(one => one.IsInCluster).Select(one => new ClusterPeer(
+            one.Address, IsUp: true, one.IsUp, process.Driver.LivenessOf(one.Address, process.Status))).ToList();
+        foreach (var running in peers.Where(one => one is { IsReachable: true, Liveness: Liveness.Dead }))
+            DownNode(running.Address);
+        new DowningRule(process.Address).Decide(peers, Now).ForEach(DownNode);
         if (decision.Order is not { } order)
             return;
         Say($"{process.Name}: {decision.Reason}");

@@ -1,3 +1,4 @@
+using Raft.Actors.Autopilot;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
@@ -130,6 +131,14 @@ internal sealed class SetView
     public HostView this[NodeId host] => _hosts[host];
 
     public HostView? Find(NodeId host) => _hosts.GetValueOrDefault(host);
+
+    /// <summary>What the <see cref="DowningRule"/> needs to know of an address.</summary>
+    public Liveness LivenessOf(string address) => Hosts.Where(one => one.Entry.Address == address).ToList() switch
+    {
+        [] => Liveness.Unknown,
+        var known when known.Exists(one => one.IsLive) => Liveness.Responds,
+        var known => known.TrueForAll(one => one.IsDead) ? Liveness.Dead : Liveness.Silent,
+    };
 
     public string NameOf(ShardView shard) => Settings.PlaceOf(shard.Index).Group;
 

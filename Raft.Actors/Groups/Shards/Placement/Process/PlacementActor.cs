@@ -20,6 +20,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
     private readonly PlacedSet _set;
     private readonly OwnShards _own;
     private readonly RoundActions _actions;
+    private readonly ClusterDowning _downing;
     private readonly StoredPlacement _stored;
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Unreachable _unreachable = Unreachable.Of(Context.System);
@@ -34,6 +35,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
     {
         (_set, _own) = (set, new(Context.System, set));
         _actions = new(Context.System, set.Settings, _own, _log);
+        _downing = new(_cluster, _log, $"The set {set.Settings.Set}");
         _stored = new(Context.System, set.Node, set.Settings.Set);
     }
 
@@ -91,8 +93,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
                     + "raft.secret", Settings.Set, Sender.Path.Address);
                 break;
             case ThisActorSystemQuarantinedEvent by when ClusterMembers.Any(one => one.Address == by.RemoteAddress):
-                _log.Warning("The set {0}: the cluster has removed this host. Start it again to return", Settings.Set);
-                _cluster.Down(_cluster.SelfAddress);
+                _downing.QuarantinedBy(by.RemoteAddress);
                 break;
             default: break;                     // the events of other groups, and what is logged only now and then
         }
@@ -130,13 +131,7 @@ internal sealed class PlacementActor : UntypedActor, IWithTimers
         _removals.RemoveAll(one => one.Done.Task.IsCompleted
             || (host.IsStored(one.Host) && one.Done.TrySetResult(null)));
         _actions.CarryOut(round);
-        // While Akka.Cluster waits for a member, no other one can join or leave completely.
-        foreach (var member in _cluster.State.Unreachable.Where(one => one.Status != MemberStatus.Down))
-        {
-            if (round.View.Hosts.Where(one => one.Entry.Address == AutopilotActor.PlaceOf(member.Address)).ToList()
-                is [_, ..] known && known.TrueForAll(one => one.IsDead))
-                _cluster.Down(member.Address);
-        }
+        _downing.Check(round.View.LivenessOf, Now);
     }
 
     private void Send(PlacementRound round)

@@ -15,6 +15,7 @@ internal sealed class PlacedProcess
 {
     private readonly PlacedWorld _world;
     private PlacementHost? _host;
+    private DowningRule _downing = null!;
     private PlacementStored? _stored;
     private TimeSpan _pausedUntil;
     private TimeSpan _joinsAt;
@@ -73,6 +74,7 @@ internal sealed class PlacedProcess
         _world.Say($"{Id} starts");
         Life++;
         (IsSpare, RunsSince, _joinsAt, _endedAt) = (false, _world.Now, _world.Now + _world.UpTo(500), null);
+        _downing = new(Entry.Address);
         _host = new(_world.SettingsOf(Entry), _stored, _world.Random.NextInt64(1, long.MaxValue), _world.Now);
         foreach (var replica in Replicas)
             replica.Boot();
@@ -197,6 +199,19 @@ internal sealed class PlacedProcess
             Replicas[shard].Release();
         foreach (var step in round.Steps)
             Give(step);
+        CheckDowning(round.View);
+    }
+
+    /// <summary>Without a resolver, the hosts beyond a partition stay members until one side downs them.</summary>
+    private void CheckDowning(SetView set)
+    {
+        var members = _world.Running.Where(host => host.Cluster == Cluster).Select(host => new ClusterPeer(
+            host.Entry.Address, IsUp: true, _world.Reaches(this, host), set.LivenessOf(host.Entry.Address))).ToList();
+        if (_downing.Decide(members, _world.Now) is not [var downed, ..])
+            return;
+        _world.Events.Add("Downed");
+        if (members.Count(one => one.IsReachable) <= members.Count(one => !one.IsReachable))
+            throw new CheckFailed($"{Id} is in no majority, and downs {downed}");
     }
 
     private void Save(PlacementStored record)
