@@ -96,6 +96,9 @@ internal sealed record HostReport(string ClusterId, int ShardCount, NodeId From,
     /// <summary>The memory that new replicas may take.</summary>
     public long MemoryRoom { get; init; }
 
+    /// <summary>The memory beyond that room, which only a restored or recovered shard may take.</summary>
+    internal long MemoryReserve { get; init; }
+
     /// <summary>The disk space that new replicas may take.</summary>
     public long DiskRoom { get; init; }
 

@@ -64,6 +64,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             $"raft remove {node} --group {Group}"),
         ProblemCode.DiskLost => ("Placement rebuilds it, as soon as the shard has a leader and a host has room.", null),
         ProblemCode.MemberRemoved or ProblemCode.MemberNotAdded => ("Placement is moving this replica.", null),
+        ProblemCode.StateFull => (
+            "If the hosts lack memory, start another one, and placement moves replicas to it. Otherwise delete data, "
+            + "or raise the limit on all hosts, and restart one at a time.", null),
         ProblemCode.AwaitsVoters => ("Placement adds them, or says what it waits for.", null),
         _ => null,
     };

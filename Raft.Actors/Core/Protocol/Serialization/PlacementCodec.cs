@@ -77,6 +77,7 @@ internal static class PlacementCodec
         Write(to, 12, report.Dead);
         WriteAll(to, 13, report.Entries, Write);
         WriteAll(to, 14, report.Replicas, Write);
+        to.Number(60, report.MemoryReserve);
     }
 
     private static HostReport ReadReport(WireReader from)
@@ -104,6 +105,7 @@ internal static class PlacementCodec
                 case 12: dead.Add(from.Node()); break;
                 case 13: entries.Add(ReadShard(from.Message())); break;
                 case 14: replicas.Add(ReadReplica(from.Message())); break;
+                case 60: report = report with { MemoryReserve = from.Number() }; break;
                 default: from.Skip(); break;
             }
         }

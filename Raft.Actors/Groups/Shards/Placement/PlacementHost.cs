@@ -145,6 +145,7 @@ internal sealed class PlacementHost(
         {
             IsSteady = now - startedAt >= settings.Stabilisation,
             MemoryRoom = own.MemoryRoom,
+            MemoryReserve = own.MemoryReserve,
             DiskRoom = own.DiskRoom,
             Heard = _watch.Heard(now),
             Replicas =

@@ -88,6 +88,13 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         var loads = new HostLoads(set);
         if (WhichCanTakeNone((shard, host) => loads.HasRoom(shard, host.Node)) is [_, ..] full)
             yield return $"There is no room for another replica on {Names(full)}";
+        if (DrainCheck.Irreplaceable(set) is [_, ..] needed)
+            yield return "The set has no room to lose a host: the others could not take the replicas of "
+                + $"{string.Join(" or ", needed)}. Add a host";
+        else if (set.Hosts.Where(host => host.Report?.MemoryRoom < 0).Select(host => host.Node).ToList()
+            is [_, ..] tight)
+            yield return $"The set has no room to lose a host: the states on {Names(tight)} have grown into the "
+                + "reserve of memory, so an empty host of that size could not take them all. Add a host";
         if (WhichCanTakeNone(loads.CanApply) is [_, ..] unfit)
             yield return $"The release on {Names(unfit)} is too old for another replica or has deleted its class, so "
                 + "deploy that of the other hosts";

@@ -110,6 +110,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
 /// <param name="Classes">See <see cref="PeerEnvelope.Classes"/>.</param>
 /// <param name="MemoryRoom">The memory that new replicas may take.</param>
 /// <param name="DiskRoom">The disk space that new replicas may take.</param>
+/// <param name="MemoryReserve">See <see cref="HostReport.MemoryReserve"/>.</param>
 internal sealed record HostFacts(
     IReadOnlyList<OwnReplica> Replicas, IReadOnlyList<string> Cluster, FeatureLevel Levels, IReadOnlyList<int>? Classes,
-    long MemoryRoom, long DiskRoom);
+    long MemoryRoom, long DiskRoom, long MemoryReserve = 0);

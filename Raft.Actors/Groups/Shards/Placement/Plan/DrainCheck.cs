@@ -30,6 +30,21 @@ internal static class DrainCheck
         return null;
     }
 
+    /// <summary>The hosts whose replicas the others could not take, although there are enough of them.</summary>
+    public static List<NodeId> Irreplaceable(SetView set)
+    {
+        var hosts = set.Hosts.Where(one => one is { IsLive: true, IsRemoved: false }).ToList();
+        var leads = set.Shards.Select(shard => shard.Lead).OfType<LeaderReport>().ToList();
+        var most = hosts.Select(host => host.Report!.Replicas.Count).DefaultIfEmpty().Max();
+        var memory = leads.Select(one => one.MemoryBytes).OrderDescending().Take(most).Sum();
+        var disk = leads.Select(one => one.DiskBytes).OrderDescending().Take(most).Sum();
+        // Usually each host has room for all that any other holds, and then no drain needs to be planned.
+        return hosts.Count <= set.Settings.Replicas
+            || hosts.TrueForAll(host => host.Report!.MemoryRoom >= memory && host.Report.DiskRoom >= disk)
+                ? []
+                : [.. hosts.Select(host => host.Node).Where(host => Refusal(set, host) is not null)];
+    }
+
     /// <summary>What has become of a removed host, as sentences without the last full stop.</summary>
     public static string Outcome(SetView set, NodeId host)
     {

@@ -65,7 +65,8 @@ internal sealed class HostLoads
         _loads[host].ChangesPast && shard.Leader is { } leader && !_loads[leader].ChangesPast;
 
     public bool HasRoom(ShardView shard, NodeId host) => HasCopy(shard, host) || shard.Lead is not { } lead
-        || (lead.MemoryBytes <= _loads[host].MemoryRoom && lead.DiskBytes <= _loads[host].DiskRoom);
+        || (lead.MemoryBytes - ReserveFor(shard, host) <= _loads[host].MemoryRoom
+            && lead.DiskBytes <= _loads[host].DiskRoom);
 
     /// <summary>How many of some voters share the zone of a host. A host without a zone shares none.</summary>
     public int ZoneMates(IEnumerable<NodeId> voters, NodeId host, NodeId? leaving = null) =>
@@ -108,6 +109,12 @@ internal sealed class HostLoads
     /// <summary>The same, or its node is only starting, as after each move.</summary>
     public bool MayBeFit(ShardView shard, HostView host) =>
         shard.Replicas.GetValueOrDefault(host.Node)?.Has(ReplicaTraits.Starting) == true || IsFit(shard, host);
+
+    /// <summary>Shards grow into the reserve, so their backups need it again until they have their voters.</summary>
+    private long ReserveFor(ShardView shard, NodeId host) =>
+        shard.Replicas[shard.Leader!.Value].Start > 0 && shard.Members.Voters.Count < _set.Settings.Replicas
+            ? _set[host].Report?.MemoryReserve ?? 0
+            : 0;
 
     private int Arrives(ShardView shard, NodeId host)
     {

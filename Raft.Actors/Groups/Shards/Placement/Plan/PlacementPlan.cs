@@ -22,8 +22,15 @@ internal sealed class PlacementPlan
     private PlacementPlan(SetView set)
     {
         (_set, _loads) = (set, new HostLoads(set));
-        _free = [.. set.Shards.Where(shard => shard.Lead is { IsCommitted: true } && !shard.Members.IsJoint)];
+        // The shards with the fewest voters come first, because the room and the turns to copy may not suffice for all.
+        _free =
+        [
+            .. set.Shards.Where(shard => shard.Lead is { IsCommitted: true } && !shard.Members.IsJoint).OrderBy(
+                shard => Math.Min(Replicas, shard.Members.Voters.Except(shard.Lead!.Emptied).Count(IsPresent))),
+        ];
         _moves = set.Shards.Count(shard => shard.IsMoving);
+
+        bool IsPresent(NodeId voter) => !set[voter].IsGone;
     }
 
     /// <summary>At most one step for each shard, the most urgent first.</summary>

@@ -27,9 +27,11 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         if ((_release ??= groups.Find(one => one?.Link.Levels is not null)?.Link.Levels) is not var (levels, classes))
             return null;
         // One full member stops the growth of all its shards, so a fifth stays free for that growth.
-        var memory = (_memory.LimitOf(MemoryShare.State) / 5 * 4) - _memory.Held(MemoryShare.State);
+        var reserve = _memory.LimitOf(MemoryShare.State) / 5;
+        var memory = (4 * reserve) - _memory.Held(MemoryShare.State);
         return new(
-            [.. groups.Select(Describe)], cluster, levels, classes, memory, (_disk.Bytes() ?? long.MaxValue) / 5 * 4);
+            [.. groups.Select(Describe)], cluster, levels, classes, memory, (_disk.Bytes() ?? long.MaxValue) / 5 * 4,
+            reserve);
     }
 
     private OwnReplica Describe(RaftGroup? group, int shard)
