@@ -90,7 +90,8 @@ public sealed class RaftClient : IDisposable
     /// </para>
     /// </summary>
     /// <param name="system">
-    /// An actor system with Akka.Remote. All nodes must be able to connect to it, because they answer it directly.
+    /// An actor system with Akka.Remote. The leader answers it directly. If it cannot, the client asks another node to
+    /// relay the answer, which takes longer.
     /// </param>
     /// <param name="group">The group's name.</param>
     /// <param name="nodes">The addresses of nodes: <c>akka.tcp://system@host:port</c>.</param>

@@ -40,6 +40,14 @@ internal readonly record struct RegisterCommand(long Attempt, long Operation, in
 /// </summary>
 internal readonly record struct Register(long Value, long Version);
 
+/// <summary>What a faulty release of the <see cref="RegisterMachine"/> throws on.</summary>
+/// <param name="FailsOnSnapshots">Whether it can restore no snapshot.</param>
+/// <param name="FailsOn">Whether it cannot apply the command with this <see cref="RegisterCommand.Operation"/>.</param>
+internal sealed record MachineDefect(bool FailsOnSnapshots, Func<long, bool> FailsOn)
+{
+    public const string Message = "this release is faulty";
+}
+
 /// <summary>A few registers. They are so small that <see cref="Agreement"/> can store all their states.</summary>
 /// <param name="user">The state machine under test, or null. It executes the second part of each command.</param>
 /// <param name="level">
@@ -66,6 +74,9 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
 
     /// <summary>The index of the last executed command.</summary>
     public long LastExecuted { get; private set; }
+
+    /// <summary>Null for a sound release.</summary>
+    public MachineDefect? Defect { get; set; }
 
     public Register this[int key] => _registers[key];
 
@@ -105,6 +116,8 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
             throw new CommandFailedException("there is no such register");
         if (read?.Key == ThrowingKey)
             throw new InvalidOperationException("the machine is broken");
+        if (read is { Operation: var number } && Defect?.FailsOn(number) == true)
+            throw new InvalidOperationException(MachineDefect.Message);
         LastExecuted = context.Index;
         if (read is not { } set)
             return command;
@@ -134,6 +147,8 @@ internal sealed partial class RegisterMachine(IStateMachine? user = null, int? l
 
     public void Restore(Stream image, long index)
     {
+        if (Defect is { FailsOnSnapshots: true })
+            throw new InvalidOperationException(MachineDefect.Message);
         using var reader = new BinaryReader(image, System.Text.Encoding.UTF8, leaveOpen: true);
         var registers = new Register[Keys];
         for (var key = 0; key < Keys; key++)

@@ -69,6 +69,12 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Looks at the other data in the node's folder, or null if the disk is the node's alone.</summary>
     public Func<string?>? FindVeto { get; set; }
 
+    /// <summary>The fault of the release with which it starts next, or null.</summary>
+    public MachineDefect? Defect { get; set; }
+
+    /// <summary>Why it has last stopped by itself, or null.</summary>
+    public StopCause? StopCause { get; private set; }
+
     /// <summary>The number of crashes.</summary>
     public long Crashes { get; private set; }
 
@@ -96,6 +102,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             onFiles is null ? cluster.User?.Create() : null,
             !cluster.MixesVersions ? null : IsOld ? 0 : RegisterMachine.NewLevel,
             cluster.RestsOnDisk && !IsOld ? Disk.Registers : null);
+        Machine.Defect = Defect;
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
         settings = IsOld ? settings with { CompareInterval = TimeSpan.Zero, LibraryLevel = 0 } : settings;
@@ -301,6 +308,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             cause is null ? "has not responded" : "cannot be replaced: the disk is full", StringComparison.Ordinal);
         if (!isExpected && cluster.OnStop?.Invoke(reason) != true)
             throw new CheckFailed($"{id} stops: {reason}");
+        StopCause = _driver?.CauseOf(cause);
         Crash();
         cluster.OnCrash?.Invoke(this);
     }

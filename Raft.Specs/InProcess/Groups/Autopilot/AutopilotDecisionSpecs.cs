@@ -45,8 +45,8 @@ public sealed class AutopilotDecisionSpecs
     [Fact]
     public void A_node_that_never_became_a_member_is_downed_after_the_dead_server_timeout_and_a_member_is_not()
     {
-        Assert.Null(RunAutopilotFor(seconds: 29, answering: 2, silentMs: 0).Lost);
-        Assert.Equal(_nodes[3].Address, RunAutopilotFor(seconds: 1, answering: 2, silentMs: 0).Lost);
+        Assert.Null(LostAfter(seconds: 29, answering: 2));
+        Assert.Equal(_nodes[3].Address, LostAfter(seconds: 1, answering: 2));
     }
 
     [Fact]
@@ -56,10 +56,10 @@ public sealed class AutopilotDecisionSpecs
         _driver.ClusterMembers.Update("former:1", "", isUp: true);
         _driver.ClusterMembers.RecordAnswer("former:1", before);
 
-        Assert.Null(RunAutopilot(answering: 3, silentMs: 0).Lost);
-        Assert.Equal("former:1", RunAutopilot(answering: 3, silentMs: 0).Lost);
+        Assert.Null(LostAfter(seconds: 1, answering: 3));
+        Assert.Equal("former:1", LostAfter(seconds: 1, answering: 3));
         // Akka.Cluster needs longer to call it unreachable.
-        Assert.Equal("former:1", RunAutopilotFor(seconds: 10, answering: 3, silentMs: 0).Lost);
+        Assert.Equal("former:1", LostAfter(seconds: 10, answering: 3));
     }
 
     [Theory]
@@ -95,6 +95,14 @@ public sealed class AutopilotDecisionSpecs
         metrics.End();
         using var later = new MetricsText(NodeMetrics.MeterName);
         Assert.DoesNotContain("raft_autopilot_state{group=\"specs\"", later.Render(), StringComparison.Ordinal);
+    }
+
+    private string? LostAfter(int seconds, int answering)
+    {
+        RunAutopilotFor(seconds, answering, silentMs: 0);
+        var own = AutopilotGroup.Leading(_nodes[..3], voters: 3, _ => 0);
+        return _driver.ClusterMembers.Nodes.Select(node => node.Address)
+            .SingleOrDefault(address => _driver.LivenessOf(address, own) is Liveness.Dead or Liveness.Moved);
     }
 
     private AutopilotDecision RunAutopilotFor(int seconds, int answering, long silentMs)

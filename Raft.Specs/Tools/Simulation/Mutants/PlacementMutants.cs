@@ -1,5 +1,7 @@
+using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Groups.Shards.Placement;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -30,6 +32,13 @@ internal static class PlacementMutants
         new("a host trusts an earlier folder", nameof(StartGate), "OwesNothing(set.Settings.Node, shard)", "true"),
         new("a replaced host is ready at once", nameof(StartGate), "&& !own.IsUnjoined", "&& own.IsUnjoined"),
         new("new hosts stay empty", nameof(PlacementPlan), "plan.Even();", ""),
+        new("faulty release: a host with a failed voter is ready", nameof(HostHealth),
+            "needsEvidence && node.Stop.BlamesRelease()", "false"),
+        new("faulty release: a shard that has failed everywhere keeps its hosts unready", nameof(StopCauses),
+            "2 * stopped > voters", "false"),
+        new("faulty release: a learner votes for what it has stored", nameof(MembershipChange),
+            "applied >= progress.MustApply", "applied >= 0"),
+        new("a minority downs the majority", nameof(DowningRule), "2 * certain <= all", "certain < 2"),
     ];
 
     private static Mutant[] OfThePlan =>

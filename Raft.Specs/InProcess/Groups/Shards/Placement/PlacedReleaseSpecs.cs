@@ -132,6 +132,50 @@ public sealed class PlacedReleaseSpecs
         RaftGroup ShardOn(int host) => RaftGroups.Get(hosts.SystemOf(host)).Latest("bank-1")!;
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_failed_start_halts_the_rollout_unless_the_shard_has_failed_on_all_hosts(bool isPlaced)
+    {
+        var isFaulty = false;
+        await using var hosts = new PlacedHosts(size: 3, shards: 2)
+        {
+            Services = services => services.AddSingleton(new StrongBox<long>(10)),
+            OtherMachine = (akka, section) => _ = isFaulty
+                ? akka.WithRaftShards<OtherState>("bank", 2, section, _ => "")
+                : akka.WithRaftShards<PricedCafe>("bank", 2, section, _ => ""),
+        };
+        if (!isPlaced)
+            (hosts.Settings["autopilot:replicas"], hosts.Settings["strictReadiness"]) = ("0", "true");
+        await hosts.Start(0, 1, 2);
+        await Wait.For("the bootstrap", () => hosts.Raft("bootstrap", "--timeout", "4m"), result => result.Code == 0);
+        await Wait.Until("all vote", () =>
+            hosts.Running.SelectMany(Shards).All(one => one.Link.Members?.Voters.Count == 3));
+        await Shards(0)[0].Client.For<Cafe>().Send(new Cafe.Sell());
+        foreach (var host in hosts.Running)
+        {
+            await Becomes(host, HealthStatus.Healthy);
+            await Shards(host)[0].Client.Barrier(Wait.Limit);
+            await Shards(host)[0].Client.TakeSnapshot(Wait.Limit);
+        }
+
+        isFaulty = true;
+        await hosts.Stop(2);
+        await hosts.Start(2);
+        await Wait.Until("the unused shard works", () => Shards(2)[1].Link.Serving.IsReady);
+
+        Assert.Equal(HealthStatus.Unhealthy, (await NodeChecks.Of(HealthProbe.Ready, Shards(2))).Status);
+        await Task.WhenAll(Shards(0)[0].Stop(), Shards(1)[0].Stop());
+        await Becomes(2, HealthStatus.Degraded);
+
+        List<RaftGroup> Shards(int host) => RaftGroups.Get(hosts.SystemOf(host)).SetOf("bank")!.Shards;
+
+        Task Becomes(int host, HealthStatus status) => Wait.For(
+            $"n{host} is {status}", () => NodeChecks.Of(HealthProbe.Ready, Shards(host)), one => one.Status == status);
+    }
+
+    private sealed class OtherState() : RaftMachine<string>("");
+
     private sealed class TippedCafe(StrongBox<long> price) : Cafe.WithTips(price.Value);
 
     private sealed class Second : RaftMachine<int>

@@ -4,6 +4,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Operations;
+using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Groups.Shards.Placement;
 

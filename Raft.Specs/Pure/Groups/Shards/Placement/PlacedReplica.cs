@@ -21,6 +21,8 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
 
     public Server Server => server;
 
+    public bool HasFailed => IsStopped && _idle.Stop.BlamesRelease();
+
     public bool IsStopped => !server.Node.IsUp;
 
     /// <summary>Whether its disk has entries of the shard.</summary>
@@ -43,7 +45,7 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         return new(
             host.Id, problems, Shard: judge.Group, Serving: status.Serving, Stop: stop,
             StartingFor: server.HasBeenReady ? null : world.Now - _bootedAt, IsElsewhere: location.IsElsewhere,
-            OthersServe: location is { IsElsewhere: true, IsServed: true });
+            OthersServe: location.IsServed, NeedsEvidence: host.Latest?.Excused.Contains(shard) != true);
     }
 
     public void Boot()
@@ -75,6 +77,17 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
     {
         _idle = _idle with { Stage = NodeStage.Reading };
         server.Start();
+    }
+
+    /// <summary>Its node has stopped by itself.</summary>
+    public void Failed()
+    {
+        world.Say($"{host.Id}: its replica of shard {shard + 1} fails: {server.Node.StopCause}");
+        var ledger = server.Node.Disk.ReadLedger();
+        _idle = new(NodeStage.Stopped, ledger.Configuration, ledger.Log.LastIndex, ledger.History?.Id ?? 0)
+        {
+            Stop = server.Node.StopCause,
+        };
     }
 
     public void StopAsOutdated()

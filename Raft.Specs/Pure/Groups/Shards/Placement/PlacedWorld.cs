@@ -17,7 +17,7 @@ internal sealed class PlacedWorld
 
     private static readonly TimeSpan Step = Site.Ms(20);
 
-    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _pendingWork = new();
+    private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _queue = new();
     private readonly Action<string>? _trace;
     private HashSet<PlacedProcess> _apart = [];
     private long _order;
@@ -44,6 +44,8 @@ internal sealed class PlacedWorld
         {
             var usual = site.Cluster.Adjusts!;
             site.Cluster.Adjusts = node => usual(node) with { Location = () => this[node.Node].LocationOf(shard) };
+            site.Cluster.OnStop = reason => reason.Contains(MachineDefect.Message, StringComparison.Ordinal);
+            site.Cluster.OnCrash = node => this[node.Id].Replicas[shard].Failed();
         }
 
         Writes = new PlacedWrites(this);
@@ -92,7 +94,7 @@ internal sealed class PlacedWorld
 
     public void Say(string what) => _trace?.Invoke(FormattableString.Invariant($"{Now.TotalSeconds,8:0.00} {what}"));
 
-    public void After(TimeSpan time, Action action) => _pendingWork.Enqueue(action, (Now + time, _order++));
+    public void After(TimeSpan time, Action action) => _queue.Enqueue(action, (Now + time, _order++));
 
     public void Run(TimeSpan span)
     {
@@ -101,8 +103,8 @@ internal sealed class PlacedWorld
             Now += Step;
             foreach (var site in Sites)
                 site.Cluster.Run(Step);
-            while (_pendingWork.TryPeek(out _, out var due) && due.At <= Now)
-                _pendingWork.Dequeue()();
+            while (_queue.TryPeek(out _, out var due) && due.At <= Now)
+                _queue.Dequeue()();
         }
     }
 

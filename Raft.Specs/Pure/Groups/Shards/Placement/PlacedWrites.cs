@@ -32,6 +32,9 @@ internal sealed class PlacedWrites(PlacedWorld world)
         Start();
     });
 
+    /// <summary>The number of the last write that was sent.</summary>
+    public long Last => _number;
+
     public void Stop() => _hasStopped = true;
 
     /// <summary>The last acknowledged write of a shard.</summary>

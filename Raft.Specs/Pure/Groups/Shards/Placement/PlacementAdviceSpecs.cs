@@ -22,6 +22,18 @@ public sealed class PlacementAdviceSpecs
         Assert.EndsWith("remove HOST --group bank-1", HistoryRules.WhyNotYet(set.View, set.View.Shards[0], Id('a')));
     }
 
+    [Theory]
+    [InlineData("abcd", ShardBytes, false)]
+    [InlineData("abcd", ShardBytes - 1, true)]
+    [InlineData("abc", 0, false)]
+    [InlineData("abc", -1, true)]
+    public void The_status_says_when_the_set_has_no_room_to_lose_a_host(string hosts, long room, bool warns)
+    {
+        var set = new SetSketch(hosts, "abc").Report(hosts[^1], report => report with { MemoryRoom = room });
+
+        Assert.Equal(warns, ProblemsOf(set).Summary().Contains("no room to lose a host", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_replica_that_stays_stopped_on_a_running_host_is_a_problem()
     {

@@ -44,6 +44,27 @@ public sealed class PlacementPlanSpecs
     }
 
     [Theory]
+    [InlineData(0, ShardBytes, false)]
+    [InlineData(99, ShardBytes, true)]
+    [InlineData(99, ShardBytes - 1, false)]
+    public void Only_a_restored_shard_may_use_the_reserve_of_memory(long restoredAt, long disk, bool fits)
+    {
+        var set = new SetSketch("abc", "ab").Replicas('a', replica => replica with { Start = restoredAt })
+            .Report('c', report => report with { MemoryRoom = 0, MemoryReserve = ShardBytes, DiskRoom = disk });
+
+        Assert.Equal(fits, set.Steps.Count > 0);
+    }
+
+    [Fact]
+    public void The_last_room_goes_to_the_shard_with_the_fewest_voters()
+    {
+        var set = new SetSketch("abc", "ab", "a").Report('b', report => report with { MemoryRoom = 0 })
+            .Report('c', report => report with { MemoryRoom = ShardBytes });
+
+        Assert.StartsWith("Adds bank-2 to c", Assert.Single(set.Steps));
+    }
+
+    [Theory]
     [InlineData((int)ReplicaTraits.Differs, "differs")]
     [InlineData((int)ReplicaTraits.Unverified, "still checking")]
     public void No_replica_of_a_shard_moves_while_a_replay_differs_or_is_pending(int trait, string reason)

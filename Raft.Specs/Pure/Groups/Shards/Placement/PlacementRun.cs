@@ -43,13 +43,9 @@ internal sealed class PlacementRun
             Found();
             List<Action> episodes = [.. _life.Episodes, .. new Disasters(_world, _checks, _command, _life).Episodes];
             // Consecutive seeds have each episode, and also each pair of them.
-            foreach (var episode in new[] { seed, seed / episodes.Count }.Select(one => episodes[one % episodes.Count]))
-            {
-                _world.Say($"--- {episode.Method.Name}");
-                _world.Events.Add(episode.Method.Name);
-                episode();
-            }
-
+            Play(episodes[seed % episodes.Count]);
+            Play(episodes[seed / episodes.Count % episodes.Count]);
+            Play(_world.Pick(new FaultyReleases(_world, _checks, _life).Episodes));
             Rest();
             return new(seed, _world.Events);
         }
@@ -59,6 +55,13 @@ internal sealed class PlacementRun
             return new(
                 seed, _world.Events, failure is CheckFailed or InvariantViolation ? failure.Message : $"{failure}");
         }
+    }
+
+    private void Play(Action episode)
+    {
+        _world.Say($"--- {episode.Method.Name}");
+        _world.Events.Add(episode.Method.Name);
+        episode();
     }
 
     private void Found()

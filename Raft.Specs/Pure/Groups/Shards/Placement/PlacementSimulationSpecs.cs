@@ -16,7 +16,12 @@ public sealed class PlacementSimulationSpecs
             events.UnionWith(run.Events);
         }
 
-        Assert.Empty(((string[])["Replace", "Erased", "Outdated", "Crash in a release"]).Except(events));
+        string[] expected =
+        [
+            "Replace", "Erased", "Outdated", "Crash in a release", "Downed", "A move is abandoned", "A rollout halts",
+            "FailLater",
+        ];
+        Assert.Empty(expected.Except(events));
     }
 
     [Fact]

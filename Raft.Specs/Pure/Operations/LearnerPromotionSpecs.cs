@@ -1,0 +1,40 @@
+using Raft.Testing.Simulation;
+
+namespace Raft.Specs.Pure.Operations;
+
+/// <summary>A learner gets its vote for what it has applied. Any release can store entries.</summary>
+public sealed class LearnerPromotionSpecs : ThreeMembers
+{
+    [Fact]
+    public void A_learner_that_cannot_apply_the_log_votes_only_with_a_release_that_can()
+    {
+        var learner = Site.Servers[3];
+        Found();
+        Site.Cluster.OnStop = reason => reason.Contains(MachineDefect.Message, StringComparison.Ordinal);
+        learner.Node.Defect = new(FailsOnSnapshots: false, _ => true);
+        learner.Start();
+
+        Add(learner, votes: true);
+        Pass();
+
+        Assert.Equal((false, false), (learner.IsRunning, Leader.Ledger.Configuration.IsVoter(learner.Id)));
+        learner.Node.Defect = null;
+        learner.Start();
+        Pass();
+        Assert.True(Leader.Ledger.Configuration.IsVoter(learner.Id));
+    }
+
+    [Fact]
+    public void A_learner_of_a_release_that_does_not_tell_votes_for_what_it_has_stored()
+    {
+        var learner = Site.Servers[3];
+        Found();
+        learner.Node.RunsOldVersion = true;
+        learner.Start();
+
+        Add(learner, votes: true);
+        Pass();
+
+        Assert.True(Leader.Ledger.Configuration.IsVoter(learner.Id));
+    }
+}
