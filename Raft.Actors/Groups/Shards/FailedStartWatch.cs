@@ -32,15 +32,17 @@ internal sealed class FailedStartWatch(ShardSet set) : UntypedActor, IWithTimers
     private static async Task Ask(RaftGroup shard)
     {
         var self = shard.Settings.Node;
-        var members = shard.Link.Members ?? shard.Link.Recovered?.Members ?? ClusterConfiguration.Empty;
-        var others = await Task.WhenAll(
-            members.Voters.Remove(self).Select(voter => HasStopped(shard, members.Members[voter])))
-            .ConfigureAwait(false);
         // The log of a copy that is left over need not show its removal, so only a serving member can tell.
-        if ((members.IsVoter(self)
-                && shard.Own.StopCause.HasFailedEverywhere(1 + others.Count(stopped => stopped), members.Voters.Count))
-            || (await GuestWatch.ServingStatus(shard).ConfigureAwait(false))?.Configuration.IsVoter(self) == false)
-            shard.Link.Health.HasCaughtUp = true;
+        if (await GuestWatch.ServingStatus(shard).ConfigureAwait(false) is { } served)
+            shard.Link.Health.HasCaughtUp = !served.Configuration.IsVoter(self);
+        else if ((shard.Link.Members ?? shard.Link.Recovered?.Members) is { } members)
+        {
+            var stopped = await Task.WhenAll(members.Voters.Select(
+                voter => voter == self ? Task.FromResult(true) : HasStopped(shard, members.Members[voter])))
+                .ConfigureAwait(false);
+            shard.Link.Health.HasCaughtUp =
+                shard.Own.StopCause.HasFailedEverywhere(stopped.Count(has => has), stopped.Length);
+        }
     }
 
     private static async Task<bool> HasStopped(RaftGroup shard, Member voter)

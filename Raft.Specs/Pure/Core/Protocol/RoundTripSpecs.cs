@@ -20,7 +20,7 @@ public class RoundTripSpecs
 
     // These stay in the process: a state can be larger than a frame, and each reader derives the problems itself.
     private static readonly Type[] Local =
-        [typeof(BackupTaken), typeof(GroupProblem), typeof(GroupProblems), typeof(NodeCertificate)];
+        [typeof(BackupTaken), typeof(GroupProblem), typeof(GroupProblems), typeof(HealthFacts), typeof(NodeCertificate)];
 
     public static TheoryData<string> Types => [.. RandomValues.Types.Select(t => t.FullName!)];
 

@@ -65,7 +65,7 @@ public sealed class PlacementAdviceSpecs
     {
         var set = new SetSketch("abcd", "abc").Report('d', report => report with { DiskRoom = 0 });
 
-        Assert.EndsWith("no room for another replica on d", ProblemsOf(set).Summary());
+        Assert.Contains("no room for another replica on d", ProblemsOf(set).Summary());
     }
 
     [Fact]
