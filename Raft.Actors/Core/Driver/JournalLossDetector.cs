@@ -38,6 +38,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
         mark.Incarnation == ledger.Bootstrap?.Incarnation && (ledger.Epoch ?? mark.ClusterEpoch) == mark.ClusterEpoch;
 
+    /// <summary>For an operator: the index at which a majority has outvoted a stopped node, or 0.</summary>
+    public static long OutvotedAt(HighWaterMark? mark, Ledger ledger) =>
+        mark is not null && BelongsTo(mark, ledger) ? mark.DivergedAt : 0;
+
     /// <summary>For an operator: the entries that a stopped node's journal once had and now lacks; or null.</summary>
     public static string? LostEntries(HighWaterMark? mark, Ledger ledger) =>
         mark is not null && BelongsTo(mark, ledger)

@@ -100,10 +100,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged or empty, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Recover(string note, bool alone = false) =>
-        Recover(
-            ledger => NewMembers.Of(settings, VotersOf(ledger.Bootstrap?.IsPlaced == true), ledger.Configuration, alone)
-                .AsLearners(),
-            note);
+        Recover(new RecoveryPlan(settings, VotersOf, alone), note);
 
     /// <summary>
     /// Continues the group from this node's data, with the given members. This node is the only voter and serves at
@@ -114,7 +111,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <exception cref="InvalidDataException">
     /// The journal is damaged or empty, or this node is not among the members.
     /// </exception>
-    public Task<JournalReport> Recover(IReadOnlyList<Member> members, string note) => Recover(_ => new(members), note);
+    public Task<JournalReport> Recover(IReadOnlyList<Member> members, string note) =>
+        Recover(new RecoveryPlan(settings, _ => null, Named: [.. members]), note);
 
     /// <summary>
     /// Skips an entry that stops all nodes because the state machine throws an exception on it. The entry stays in the
@@ -185,12 +183,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     internal ExpectedVoters? VotersOf(bool isShard) =>
         AutopilotSettings.VotersOf(settings, system.Settings.Config, isShard);
 
-    /// <summary>The index at which a majority has outvoted the node, or 0. This method blocks.</summary>
-    internal long OutvotedAt(Ledger ledger) =>
-        _images.LoadMark() is { } mark && JournalLossDetector.BelongsTo(mark, ledger) ? mark.DivergedAt : 0;
-
-    /// <summary>Says which entries the journal once had and now lacks, or returns null. This method blocks.</summary>
-    internal string? LostEntries(Ledger ledger) => JournalLossDetector.LostEntries(_images.LoadMark(), ledger);
+    /// <summary>The node's high-water mark, or null. This method blocks.</summary>
+    internal HighWaterMark? LoadMark() => _images.LoadMark();
 
     /// <summary>Carries out the steps of a plan, with a function that writes the image.</summary>
     internal async Task<JournalReport> Restore(RestorePlan plan, Action<Stream> image)
@@ -292,9 +286,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         }
     }
 
-    /// <summary>Continues the group from this node's data, with members that may depend on it.</summary>
-    internal async Task<JournalReport> Recover(
-        Func<Ledger, NewMembers> members, string note, Numbering numbering = default)
+    /// <summary>Continues the group from this node's data. The plan's findings are only logged here.</summary>
+    internal async Task<JournalReport> Recover(RecoveryPlan plan, string note)
     {
         var shard = ShardPlace.Of(group);
         if (shard is not null)
@@ -303,19 +296,16 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             shard = shard with { Count = await CountOf(shard.Name).ConfigureAwait(false) };
         }
 
-        var isAlone = false;
+        plan = plan with { Scope = RecoveryScope.Group, Now = DateTimeOffset.UtcNow, OnWrongClock = WarnOfClock };
         var report = await Change(ledger =>
         {
-            var (now, next) = (DateTimeOffset.UtcNow, members(ledger).Spread(shard, ledger.Configuration));
-            isAlone = next.IsAlone;
-            if (numbering.ClockProblem(ledger.Configuration, now) is { } problem)
-                WarnOfClock(problem);
-            if (RecoveryEvents.RemovalOf(ledger.Configuration, settings.Node) is { } removal)
-                system.Log.Warning(
-                    "Group {0} is recovered, but {1}. Start this node only if they are all lost", group, removal);
-            return RecoveryEvents.Of(ledger, settings.Node, next, note, now, Random.Shared.NextInt64(), numbering);
+            foreach (var warning in plan.Judge(group, ledger, mark: null).Warnings)
+                system.Log.Warning("Group {0} is recovered, but {1}", group, warning);
+            var next = plan.MembersAfter(ledger).Spread(shard, ledger.Configuration);
+            return RecoveryEvents.Of(
+                ledger, settings.Node, next, note, plan.Now, Random.Shared.NextInt64(), plan.Numbering);
         }).ConfigureAwait(false);
-        if (isAlone && shard is { Count: > 0 })
+        if (plan.IsAlone && shard is { Count: > 0 })
             await PlacementOf(shard.Name).MarkAlone(forgetsOthers: true).ConfigureAwait(false);
         return report;
     }

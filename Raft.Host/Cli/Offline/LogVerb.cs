@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.AspNetCore;
 using Raft.Host.Api;
@@ -183,14 +184,14 @@ internal sealed class LogVerb : ClientVerb
         {
             History = Actors.Consensus.HistoryIdentity.TextOf(report.Ledger),
             DivergedAt = report is { Damage: null, Ledger.Bootstrap: not null }
-                && offline.Node.OutvotedAt(report.Ledger) is > 0 and var index ? index : null,
+                && JournalLossDetector.OutvotedAt(offline.Node.LoadMark(), report.Ledger) is > 0 and var at ? at : null,
         };
         if (!WantsJson(line) && sum.History is not null)
             output.WriteLine($"history {sum.History}");
         else if (!WantsJson(line) && report.Ledger.Bootstrap is { StartIndex: > 0 and var restored })
             output.WriteLine($"history not named yet: restored from a backup up to {restored}");
         if (report is { Damage: null, Ledger.Bootstrap: not null }
-            && offline.Node.LostEntries(report.Ledger) is { } lost)
+            && JournalLossDetector.LostEntries(offline.Node.LoadMark(), report.Ledger) is { } lost)
             WriteError(line, lost);
         if (sum.DivergedAt is not null)
             WriteError(line, $"the state of {name} differs from the majority at index {sum.DivergedAt}");

@@ -177,15 +177,6 @@ internal sealed class OfflineOptions
             + (hasAutopilot || founders != Founders.Majority ? "" : join));
     }
 
-    /// <summary>Prints what the operator does after a recovery.</summary>
-    public static void AfterRecovery(ParseResult line, StoppedNode plan, NewMembers next)
-    {
-        PrintNextSteps(line, plan, next);
-        if (plan.OtherGroups() is [_, ..] others)
-            Verb.WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {plan.Name}, "
-                + "recover each group that has lost its majority too");
-    }
-
     /// <summary>Asks a question on standard error, and returns what the operator types.</summary>
     public static string? Ask(ParseResult line, string question)
     {

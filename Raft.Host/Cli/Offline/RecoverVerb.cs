@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -10,7 +10,7 @@ using Raft.Host.Output;
 
 namespace Raft.Host.Cli;
 
-/// <summary><c>raft recover</c>: after the permanent loss of a majority.</summary>
+/// <summary><c>raft recover</c>: shows a <see cref="RecoveryPlan"/>, and carries out what is confirmed.</summary>
 internal sealed class RecoverVerb : Verb
 {
     private readonly OfflineOptions _offline = new();
@@ -81,121 +81,212 @@ internal sealed class RecoverVerb : Verb
         }
     }
 
-    private async Task<int> Run(ParseResult line, StoppedNode plan)
+    private async Task<int> Run(ParseResult line, StoppedNode node)
     {
-        var alone = line.GetValue(_alone);
-        var named = OfflineOptions.Named(line.GetValue(_members), alone, plan);
-        if (plan.NamesSet())
-            return await RecoverSet(line, plan, named);
-        if (Array.Find([_shards, _without], one => line.GetValue(one) is not null) is { } option)
-            throw new UsageException(
-                $"{option.Name} is for a set, and {plan.Folder} has none with the name {plan.Group}");
-        if (line.GetValue(_skip) is { } index)
+        var (isSet, alone) = (node.NamesSet(), line.GetValue(_alone));
+        var plan = new RecoveryPlan(
+            node.Raft, node.VotersOf, alone, OfflineOptions.Named(line.GetValue(_members), alone, node))
         {
-            return named is null && !alone
-                ? await Skip(line, plan, index)
-                : throw new UsageException("--skip changes no members: leave out --members and --alone");
-        }
+            Scope = !isSet ? RecoveryScope.Group
+                : line.GetValue(_shards) is null ? RecoveryScope.Set : RecoveryScope.SomeShards,
+            Numbering = _numbering.Of(line, node),
+            Now = DateTimeOffset.UtcNow,
+            OnWrongClock = problem => _numbering.RefuseClock(line, problem),
+        };
+        if (!isSet && Array.Find([_shards, _without], one => line.GetValue(one) is not null) is { } option)
+            throw new UsageException(
+                $"{option.Name} is for a set, and {node.Folder} has none with the name {node.Group}");
+        await using var offline = OfflineSystem.Open(node);
+        if (line.GetValue(_skip) is { } index)
+            return await Skip(line, offline, plan, index);
+        return await (isSet ? RecoverSet(line, offline, plan) : RecoverGroup(line, offline, plan));
+    }
 
-        await using var offline = OfflineSystem.Open(plan);
-        var report = await offline.Read(_ => { });
+    private async Task<int> Skip(ParseResult line, OfflineSystem offline, RecoveryPlan plan, long index)
+    {
+        if (plan.Scope != RecoveryScope.Group)
+            throw new UsageException($"--skip is for one shard: name it, as in --group {offline.Plan.Group}-1");
+        if (plan.HasMembers)
+            throw new UsageException("--skip changes no members: leave out --members and --alone");
+        await offline.Node.Skip(index, NoteOf(line));
+        Print(line, new() { ["node"] = offline.Plan.Name, ["skipped"] = index },
+            $"{offline.Plan.Name} skips entry {index}. Do the same on every other node before you start one.");
+        return ExitCode.Done;
+    }
+
+    private async Task<int> RecoverGroup(ParseResult line, OfflineSystem offline, RecoveryPlan plan)
+    {
+        var (node, report) = (offline.Plan, await offline.Read(_ => { }));
         if (LogVerb.Damage(report) is { } damage)
         {
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, damage));
             return ExitCode.NotFound;
         }
 
-        var (members, numbering) = Next(line, plan, named, report.Ledger);
-        var (before, now) = (report.Ledger.Configuration, DateTimeOffset.UtcNow);
-        Warn(line, plan, report.Ledger, members);
-        if (RecoveryEvents.RemovalOf(before, plan.Raft.Node) is { } removal)
-            WriteError(line, Terminal.Alarm(
-                line.InvocationConfiguration.Error, $"{removal}. Go on only if they are all lost"));
-        if (offline.Node.LostEntries(report.Ledger) is { } lost)
-            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, lost));
-        if (offline.Node.OutvotedAt(report.Ledger) is > 0 and var outvoted)
-            WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error,
-                $"the state of {plan.Name} differs from the majority at index {outvoted}, and the new cluster "
-                + "would have that state. Use another node or a backup, unless you know that this state is right"));
-        foreach (var warning in NumberingOptions.Warnings(
-            numbering, numbering.First(before, report.Ledger.Log.LastIndex, now), now))
-            WriteError(line, warning);
-        if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {plan.Name} to continue") != plan.Name)
-            throw new UsageException($"nothing was changed: type {plan.Name}, or use --yes");
-        return await Recover(line, offline, members, numbering);
-    }
-
-    private async Task<int> RecoverSet(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named)
-    {
-        if (line.GetValue(_skip) is not null)
-            throw new UsageException($"--skip is for one shard: name it, as in --group {plan.Group}-1");
-        await using var offline = OfflineSystem.Open(plan);
-        var hasMembers = named is not null || line.GetValue(_alone);
-        var recovery = new SetRecovery(line, offline, ledger => Next(line, plan, named, ledger), hasMembers)
+        Confirm(line, node, plan, [Show(line, plan.Judge(node.Group, report.Ledger, offline.Node.LoadMark()))]);
+        var next = plan.MembersAfter(report.Ledger);
+        var done = (await offline.Node.Recover(plan, NoteOf(line))).Ledger;
+        var json = new JsonObject
         {
-            Lost = await LostHosts.Of(
-                offline, line.GetValue(_without), hasMembers || line.GetValue(_shards) is not null),
+            ["node"] = node.Name,
+            ["term"] = done.Term,
+            ["lastIndex"] = done.Log.LastIndex,
+            ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
         };
-        return await recovery.Run(
-            line.GetValue(_shards), line.GetValue(_yes), OfflineOptions.Note("recover", line.GetValue(_note)),
-            line.GetValue(_json));
-    }
-
-    private (NewMembers, Numbering) Next(ParseResult line, StoppedNode plan, IReadOnlyList<Member>? named, Ledger data)
-    {
-        var expected = plan.VotersOf(isShard: data.Bootstrap?.IsPlaced == true);
-        var members = named is not null ? NewMembers.Named(named, expected is { IsPlaced: true } ? expected : null)
-            : NewMembers.Of(plan.Raft, expected, data.Configuration, line.GetValue(_alone)).AsLearners();
-        var numbering = _numbering.Of(line, plan);
-        _numbering.RefuseClock(line, numbering.ClockProblem(data.Configuration, DateTimeOffset.UtcNow));
-        return (members, numbering);
-    }
-
-    private async Task<int> Skip(ParseResult line, StoppedNode plan, long index)
-    {
-        await using var offline = OfflineSystem.Open(plan);
-        await offline.Node.Skip(index, OfflineOptions.Note("recover", line.GetValue(_note)));
-        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject { ["node"] = plan.Name, ["skipped"] = index }.ToJsonString()
-            : $"{plan.Name} skips entry {index}. Do the same on every other node before you start one.");
+        Print(line, json, $"{node.Name} is the first node of the new cluster: term {done.Term}, "
+            + $"log up to {done.Log.LastIndex}. Start it.");
+        PrintNextSteps(line, node, next);
         return ExitCode.Done;
     }
 
-    private async Task<int> Recover(ParseResult line, OfflineSystem offline, NewMembers next, Numbering numbering)
+    private async Task<int> RecoverSet(ParseResult line, OfflineSystem offline, RecoveryPlan plan)
     {
-        var (node, note) = (offline.Plan.Name, OfflineOptions.Note("recover", line.GetValue(_note)));
-        var done = await offline.Node.Recover(_ => next, note, numbering);
-        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
-            ? new JsonObject
+        var (node, placement) = (offline.Plan, offline.Node.PlacementOf(offline.Plan.Group));
+        var record = await placement.Read();
+        plan = plan with { Lost = LostHosts(line.GetValue(_without), node, plan, record) };
+        if (await offline.Node.CountOf(node.Group) is not (> 0 and var count))
+            throw new UsageException(
+                $"{node.Folder} has shards of {node.Group}, but not their number under the name {node.Name}. Check the "
+                + $"node's name, or recover each shard, as in --group {node.Group}-1");
+        var chosen = ShardNumbers.Of(line.GetValue(_shards), count);
+        List<Survivor> all = [];
+        foreach (var place in ShardPlace.All(node.Group, count))
+        {
+            var replica = offline.NodeOf(place.Group);
+            var (ledger, _, damage) = await replica.Read(_ => { });
+            var mark = damage is null ? replica.LoadMark() : null;
+            all.Add(Show(line, plan.Judge(place.Group, ledger, mark, damage, chosen.Contains(place.Index))));
+        }
+
+        var picked = Confirm(line, node, plan, all);
+        chosen.IntersectWith(picked ?? chosen);
+        await RecoverShards(line, offline, plan, all, [.. chosen.Where(index => all[index].Next is not null).Order()]);
+        Report(line, node, all);
+        if (plan.Lost is { } lost)
+        {
+            await placement.GiveUp(lost);       // or the recovered shards would wait for them
+            if (record!.Entries.Where(shard => shard.Members.Voters.IsSubsetOf(lost)).ToList() is [_, ..] orphans)
+                WriteError(line, $"no host is left of {NamesOf(orphans.Select(one => all[one.Shard]))}. Restore that "
+                    + $"on one host: raft restore FILE --group {node.Group} --shards "
+                    + string.Join(',', orphans.Select(one => one.Shard + 1)));
+        }
+
+        return chosen.All(at => plan.IsDone(all[at], all, picked is not null)) ? ExitCode.Done : ExitCode.NotFound;
+    }
+
+    private async Task RecoverShards(
+        ParseResult line, OfflineSystem offline, RecoveryPlan plan, List<Survivor> all, List<int> confirmed)
+    {
+        var progress = new ShardProgress(line, "recovered", confirmed.Count);
+        foreach (var (done, index) in confirmed.Index())
+        {
+            var (shard, outcome) = (all[index], RecoveryFinding.Recovered);
+            try
             {
-                ["node"] = node,
-                ["term"] = done.Ledger.Term,
-                ["lastIndex"] = done.Ledger.Log.LastIndex,
-                ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
-            }.ToJsonString()
-            : $"{node} is the first node of the new cluster: term {done.Ledger.Term}, "
-                + $"log up to {done.Ledger.Log.LastIndex}. Start it.");
-        OfflineOptions.AfterRecovery(line, offline.Plan, next);
-        return ExitCode.Done;
+                await offline.NodeOf(shard.Group).Recover(plan, NoteOf(line));
+            }
+            catch (InvalidDataException refused)
+            {
+                outcome = new(RecoveryState.Failed, $"is not recovered: {refused.Message}");
+                WriteError(line, $"{shard.Group} {outcome.Text}");
+            }
+
+            all[index] = shard with { Finding = outcome };
+            progress.Report(done + 1);
+        }
+
+        if (confirmed is [var first, ..])
+            PrintNextSteps(line, offline.Plan, all[first].Next!.Value.Members);
     }
 
-    private static void Warn(ParseResult line, StoppedNode plan, Ledger ledger, NewMembers members)
+    /// <summary>Reads <c>--without</c>. Returns null if it is not given, and not needed.</summary>
+    private static HashSet<NodeId>? LostHosts(string? text, StoppedNode node, RecoveryPlan plan, PlacementStored? set)
+    {
+        if (set is null)
+            return text is null ? null : throw new UsageException(
+                $"--without is for a placed set, and {node.Group} is none");
+        if (node.Raft.Replicas == 0)
+            throw new UsageException(
+                $"{node.Group} is placed, but these settings lack autopilot:replicas. If the set has a section of its "
+                + "own, name that with --section");
+        if (text is null && (plan.HasMembers || plan.Scope == RecoveryScope.SomeShards))
+            return null;
+        var others = set.Hosts.Select(host => host.Node).Where(host => host != node.Raft.Node).ToList();
+        var lost = text?.Split(',', StringSplitOptions.TrimEntries).Select(name => new NodeId(name)).ToHashSet();
+        return lost?.IsSubsetOf(others) == true ? lost : throw new UsageException(
+            $"{node.Group} is placed, so --without must name which of its other hosts are gone: "
+            + string.Join(", ", others));
+    }
+
+    private static Survivor Show(ParseResult line, Survivor one)
     {
         var error = line.InvocationConfiguration.Error;
-        var (node, voters) = (plan.Name, ledger.Configuration.Voters);
-        var lost = ledger.Configuration.Members.Keys.Where(known => known != plan.Raft.Node).ToList();
-        var ofOthers = lost.Count == 0 ? "" : Environment.NewLine
-            + $"Never start one of these nodes again with its old data, or there are two clusters: {Names(lost)}.";
-        error.WriteLine(Terminal.Alarm(error,
-            $"""
-            THIS CAN LOSE DATA THAT WAS ACKNOWLEDGED.
-            {node} has the log up to {ledger.Log.LastIndex} of term {ledger.Log.LastTerm}, in {plan.Folder}.
-            Entries that only the other nodes have are lost, also committed ones.
-            Entries that {node} has become committed, also those that were not committed before.
-            Never do this while a majority of these nodes can start again: {Names(voters)}.{ofOthers}
-            The new cluster: {OfflineOptions.Describe(members)}.
-            """));
+        error.WriteLine($"{one.Group}\tterm {one.End.Term}\tindex {one.End.Index}\t{one.Finding.Text}");
+        foreach (var warning in one.Warnings)
+            WriteError(line, Terminal.Alarm(error, $"{one.Group}: {warning}"));
+        return one;
     }
 
-    private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
+    /// <summary>Warns and asks. Returns the shards that the operator has picked, or null for all.</summary>
+    private HashSet<int>? Confirm(ParseResult line, StoppedNode node, RecoveryPlan plan, List<Survivor> all)
+    {
+        if (all.FindAll(one => one.Next is not null) is not [{ Next.Members: var members } first, ..] offered)
+            return null;
+        var (error, isSet) = (line.InvocationConfiguration.Error, plan.Scope != RecoveryScope.Group);
+        var voters = isSet ? "a shard's voters" : string.Join(", ", first.Before.Voters);
+        error.WriteLine(Terminal.Alarm(error,
+            $"""
+            THIS CAN LOSE DATA THAT WAS ACKNOWLEDGED{(isSet ? $", in {NamesOf(offered)}" : "")}.
+            Entries that only the other nodes have are lost, also committed ones.
+            Entries that {node.Name} has in {node.Folder} become committed, also those that were not before.
+            Never do this while a majority of {voters} can start again.
+            The new members: {OfflineOptions.Describe(members)}.
+            """));
+        var lost = string.Join(", ", offered.SelectMany(one => one.Before.Members.Keys).Distinct()
+            .Where(other => plan.Lost?.Contains(other) ?? other != node.Raft.Node));
+        if (lost.Length > 0)
+            error.WriteLine(Terminal.Alarm(error, plan.Lost is null
+                ? $"Never start one of these nodes again with its old data, or there are two clusters: {lost}."
+                : $"These hosts must not run with their old data where the others cannot reach them: {lost}."));
+        var position = offered.Max(one => one.Next!.Value.Position);
+        foreach (var warning in NumberingOptions.Warnings(plan.Numbering, position, plan.Now))
+            WriteError(line, warning);
+        var choice = isSet ? $"{node.Name} to recover all of these, or some numbers such as 1-4,7"
+            : $"{node.Name} to continue";
+        var typed = line.GetValue(_yes) ? node.Name : OfflineOptions.Ask(line, $"Type {choice}");
+        if (typed == node.Name)
+            return null;
+        return (isSet ? ShardNumbers.Parse(typed, all.Count) : null)
+            ?? throw new UsageException($"nothing was changed: type {choice}, or use --yes");
+    }
+
+    private void Report(ParseResult line, StoppedNode node, List<Survivor> all)
+    {
+        var others = all.FindAll(shard => !shard.IsRecovered);
+        var shards = all.Select(shard => new JsonObject
+        {
+            ["group"] = shard.Group,
+            ["term"] = shard.End.Term,
+            ["lastIndex"] = shard.End.Index,
+            ["state"] = shard.Finding.Text,
+        });
+        Print(line, new() { ["node"] = node.Name, ["shards"] = new JsonArray([.. shards]) },
+            $"{all.Count - others.Count} of {all.Count} shards of {node.Group} are recovered on {node.Name}"
+            + (others.Count > 0 ? $". Not recovered: {NamesOf(others)}" : ""));
+    }
+
+    private static void PrintNextSteps(ParseResult line, StoppedNode node, NewMembers next)
+    {
+        OfflineOptions.PrintNextSteps(line, node, next);
+        if (node.OtherGroups() is [_, ..] others)
+            WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {node.Name}, "
+                + "recover each group that has lost its majority too");
+    }
+
+    private void Print(ParseResult line, JsonObject json, string text) =>
+        line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json) ? json.ToJsonString() : text);
+
+    private string NoteOf(ParseResult line) => OfflineOptions.Note("recover", line.GetValue(_note));
+
+    private static string NamesOf(IEnumerable<Survivor> shards) => ShardPlace.Names(shards.Select(one => one.Group));
 }

@@ -94,8 +94,7 @@ internal sealed class RestoreVerb : Verb
         if (_online.IsAsked(line))
             throw new UsageException(OnlineRestore.NeedsShard(set.Name));
         var (node, count, only) = (_offline.Plan(line), set.Parts.Count, line.GetValue(_shards));
-        var chosen = SetRecovery.Parse(only ?? $"1-{count}", count)
-            ?? throw new UsageException($"--shards {only}: must be numbers from 1 to {count}, such as 1-4,7");
+        var chosen = ShardNumbers.Of(only, count);
         var parts = set.Parts.Where(one => chosen.Contains(one.Shard.Index)).ToList();
         BackupOptions.Check(line, set);
         using (var first = set.Read(set.Parts[0]))

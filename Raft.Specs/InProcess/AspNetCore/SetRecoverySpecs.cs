@@ -71,6 +71,8 @@ public sealed class SetRecoverySpecs
 
         Assert.Contains("ACKNOWLEDGED", (await bank.Offline(0, [.. recover, $"{self},{right}"])).Error);
         Assert.DoesNotContain("ACKNOWLEDGED", (await bank.Offline(0, [.. recover, $"{self},{right}"])).Error);
+        var ahead = await bank.Offline(0, [.. recover, $"{self},{right}", "--least-revision", $"{1L << 52}"]);
+        Assert.Contains("Give that restore --least-revision", ahead.Error);
 
         await bank.Start(0);
         await bank.Deposit(1);

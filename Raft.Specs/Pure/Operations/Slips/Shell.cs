@@ -200,13 +200,20 @@ internal sealed class Shell
         RefuseIfRunning(machine);
         var server = slip == Slip.OtherName ? machine.Renamed : machine.Own;
         var ledger = slip == Slip.OtherFolder ? new Ledger() : server.Node.Disk.ReadLedger();
-        if (JournalLossDetector.LostEntries(server.Node.Disk.Mark, ledger) is { } warning)
+        var settings = new NodeSettings
+        {
+            Node = server.Id,
+            ClusterId = "",
+            InitialConfiguration = ClusterConfiguration.Of(Three.Select(one => one.Own.Member)),
+        };
+        var plan = new RecoveryPlan(settings, _ => null, Numbering: _numbering, Now: Clock(slip))
+        {
+            OnWrongClock = clock => throw new CommandRefused(clock),
+        };
+        if (plan.Judge(Machine.Group, ledger, server.Node.Disk.Mark).Warnings is [var warning, ..])
             throw new CommandRefused(warning);  // the command prints it, and asks for confirmation
-        var (now, next) = (Clock(slip), new NewMembers([.. Three.Select(one => one.Own.Member)]));
-        if (_numbering.ClockProblem(ledger.Configuration, now) is { } clock)
-            throw new CommandRefused(clock);
         var events = RecoveryEvents.Of(
-            ledger, server.Id, next.AsLearners(), "", now, _site.Random.NextInt64(), _numbering);
+            ledger, server.Id, plan.MembersAfter(ledger), "", plan.Now, _site.Random.NextInt64(), _numbering);
         if (slip != Slip.Interrupt || _site.Coin())
             server.Node.Disk.Write(events);
     }
