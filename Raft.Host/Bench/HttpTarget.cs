@@ -86,7 +86,7 @@ public sealed class HttpTarget : IBenchTarget
             return response.IsSuccessStatusCode
                 || (request.Method == HttpMethod.Get && response.StatusCode == HttpStatusCode.NotFound)
                 ? new BenchResult(true)
-                : new BenchResult(false, $"status {(int)response.StatusCode}");
+                : new BenchResult(false, ErrorOf(response.StatusCode));
         }
         catch (HttpRequestException broken)
         {
@@ -97,4 +97,7 @@ public sealed class HttpTarget : IBenchTarget
             return new BenchResult(false, "timeout");
         }
     }
+
+    /// <summary>The key under which a report counts the responses with a status.</summary>
+    internal static string ErrorOf(HttpStatusCode status) => $"status {(int)status}";
 }

@@ -238,8 +238,7 @@ internal abstract class ClientVerb : Verb
             line.InvocationConfiguration.Error.WriteLine(JsonSerializer.Serialize(problem, ApiJson.Bodies.ProblemBody));
         else
             WriteError(line, problem.Outcome == "unknown" ? $"outcome unknown: {problem.Detail}" : problem.Detail);
-        if (!WantsJson(line) && problem is { Title: HttpAnswer.NoNode, Outcome: not "unknown" }
-            && UsesDemoNodes(line))
+        if (!WantsJson(line) && answer.IsUnanswered && problem.Outcome != "unknown" && UsesDemoNodes(line))
             WriteError(line, $"{CommandLine.ProgramName} demo starts three nodes; "
                 + $"--nodes or ${NodesVariable} selects others");
         if (!WantsJson(line) && answer is { Status: HttpStatusCode.ServiceUnavailable, From.Status.Alarm: { } alarm })

@@ -80,7 +80,7 @@ public sealed class ClusterClient : IDisposable
             var limit = left < most ? left : most;
             var views = await Task.WhenAll(_nodes.Select(node => GetStatus(node, limit, cancel)));
             // After a short pause of this machine no node seems to answer: ask again while there is time.
-            if (views.Any(view => view.Status is not null) || views.All(view => view.Error != StatusProbe.NoAnswer)
+            if (views.Any(view => view.Status is not null) || !views.Any(view => view.IsSilent)
                 || cancel.IsCancellationRequested || _timeout - clock.Elapsed <= RetryDelay)
                 return views;
         }
@@ -100,7 +100,7 @@ public sealed class ClusterClient : IDisposable
                 node => (IsEmbedded && node is { Status: null, Denied: null }) || view.IsLeftOut(node.Status))
             .Prepend(view.Collector).OfType<NodeView>();
         var answers = await Task.WhenAll(asked.Select(node => StatusProbe.Ask(
-            _http, node.Address, new Uri(RootOf(node.Address) + "/v1/status?problems=group"),
+            _http, node.Address, new Uri(RootOf(node.Address) + "/v1/status?problems=group"), IsEmbedded,
             FirstAnswerTimeout + StatusTimeout, cancel)));
         return view with { Collected = [.. answers.Select(answer => answer.Status).OfType<StatusBody>()] };
     }
@@ -343,13 +343,9 @@ public sealed class ClusterClient : IDisposable
 
     private async Task<NodeView> GetStatus(Uri node, TimeSpan timeout, CancellationToken cancel)
     {
-        var view = await StatusProbe.Ask(_http, node, new Uri(RootOf(node) + "/v1/status"), timeout, cancel);
-        return !IsEmbedded ? view : view with
-        {
-            Name = node.Segments[^1],
-            // The process has asked that member over Akka.Remote, and cannot tell why it is silent.
-            Error = view.Error == AspNetCore.StatusApi.NoStatus ? StatusProbe.NoAnswer : view.Error,
-        };
+        var status = new Uri(RootOf(node) + "/v1/status");
+        var view = await StatusProbe.Ask(_http, node, status, IsEmbedded, timeout, cancel);
+        return IsEmbedded ? view with { Name = node.Segments[^1] } : view;
     }
 
     private TimeSpan Longer(TimeSpan wait) => wait < _timeout / 4 ? wait * 2 : wait;

@@ -139,10 +139,10 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         .SelectMany(node => node.Status?.Peers ?? []).Where(peer => voters.Contains(peer.Node))
         .Select(peer => peer.Address).Distinct().Order(StringComparer.Ordinal);
 
-    // A version without the list has only its sentence.
+    // An earlier release without the list has only this sentence.
     private static bool HasReasonToWait(StatusBody empty) => empty.Problems?.Any(one => one.Member == empty.Node
         && ProblemCodes.Find(one.Code) is ProblemCode.NotFounded or ProblemCode.MemberNotAdded or ProblemCode.DiskLost)
-        ?? empty.Problem != ServingSymptoms.NoLeader;
+        ?? empty.Problem != "No leader is known.";
 
     private StatusBody? Latest => ByInformation.FirstOrDefault();
 

@@ -77,7 +77,7 @@ internal sealed record EmbeddedGroup(string Name, IReadOnlyList<Uri> Nodes)
     private static async Task<HttpAnswer> Explain(
         HttpAnswer[] answers, IReadOnlyList<Uri> roots, Func<Uri, Task<bool>> listsGroups)
     {
-        var at = Math.Max(0, Array.FindIndex(answers, one => one.Problem.Title != HttpAnswer.NoNode));
+        var at = Math.Max(0, Array.FindIndex(answers, one => !one.IsUnanswered));
         var (answer, root) = (answers[at], roots[at]);
         return (int)answer.Status switch
         {

@@ -16,9 +16,6 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
     /// <summary>The title of the problem if no node answered.</summary>
     public const string NoNode = "No answer";
 
-    /// <summary>The title of the problem if something else than a node answered, such as a proxy.</summary>
-    internal const string NotUnderstood = "Unexpected response";
-
     /// <summary>How much of such an answer its error quotes.</summary>
     internal const int QuotedBytes = 160;
 
@@ -31,7 +28,10 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
     public bool Ok => (int)Status is >= 200 and < 300 && !IsForeign;
 
     /// <summary>Whether the answer is not what a node returns. Then its status says nothing about the store.</summary>
-    internal bool IsForeign => Problem.Title == NotUnderstood;
+    internal bool IsForeign { get; private init; }
+
+    /// <summary>Whether no node has answered, so that the client has made up the problem.</summary>
+    internal bool IsUnanswered { get; private init; }
 
     /// <summary>The target of a redirect, or null.</summary>
     internal Uri? Location { get; init; }
@@ -68,8 +68,9 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
         // Only a redirect or a refusal shows that a write has not reached a node. 408 and 499 report a timeout.
         var isRefused = status is >= 300 and < 500 and not (408 or 499);
         var outcome = request.Method == HttpMethod.Get || isRefused ? null : "unknown";
-        return new(response.StatusCode, body, new ProblemBody(NotUnderstood, status, detail, outcome))
+        return new(response.StatusCode, body, new ProblemBody("Unexpected response", status, detail, outcome))
         {
+            IsForeign = true,
             Location = location,
         };
     }
@@ -92,7 +93,10 @@ public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody 
 
     private static HttpAnswer NoAnswer(string detail, string outcome) => new(
         HttpStatusCode.ServiceUnavailable, [],
-        new ProblemBody(NoNode, (int)HttpStatusCode.ServiceUnavailable, detail, outcome));
+        new ProblemBody(NoNode, (int)HttpStatusCode.ServiceUnavailable, detail, outcome))
+    {
+        IsUnanswered = true,
+    };
 
     // Other servers use the same format (RFC 9457), with other types. The first two releases send no type.
     private static ProblemBody? ProblemIn(byte[] body)

@@ -16,4 +16,7 @@ public sealed record NodeView(
 
     /// <summary>The answer, if something else than a node has sent it. A proxy may pass on the next request.</summary>
     internal HttpAnswer? Foreign { get; init; }
+
+    /// <summary>Whether it has not answered in time.</summary>
+    internal bool IsSilent { get; init; }
 }

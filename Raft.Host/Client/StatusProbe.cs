@@ -12,7 +12,7 @@ internal static class StatusProbe
     public const string NoAnswer = "no answer";
 
     public static async Task<NodeView> Ask(
-        HttpClient http, Uri node, Uri status, TimeSpan timeout, CancellationToken cancel)
+        HttpClient http, Uri node, Uri status, bool isRelayed, TimeSpan timeout, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(timeout);
@@ -30,6 +30,9 @@ internal static class StatusProbe
                 return new NodeView(node, null, answer.Problem.Detail, false, answer);
             if (answer is { Status: HttpStatusCode.TooManyRequests, IsForeign: true })
                 return new NodeView(node, null, "a rate limit refuses the request (429)", false);
+            // The process has asked that member over Akka.Remote, and cannot tell why it is silent.
+            if (isRelayed && answer is { Problem: { Status: 503, Outcome: null }, IsForeign: false })
+                return Silent(node);
             // Every node has this route, so a 404 means a wrong path, and not a missing key.
             return answer.IsForeign || answer.Status == HttpStatusCode.NotFound
                 ? new NodeView(node, null, "not a Raft node", false)
@@ -49,9 +52,11 @@ internal static class StatusProbe
         }
         catch (OperationCanceledException)
         {
-            return new NodeView(node, null, NoAnswer, false);
+            return Silent(node);
         }
     }
+
+    private static NodeView Silent(Uri node) => new(node, null, NoAnswer, false) { IsSilent = true };
 
     // The node gives these answers to every attempt.
     private static bool IsDenial(HttpStatusCode status) =>

@@ -74,6 +74,7 @@ public sealed class ConfigSource
     /// <returns>One line with the place, the key and the value. It hides secret values.</returns>
     public UsageException Explain(RaftConfigException wrong)
     {
+        // Released programs can see this placeholder in the public Value, so it never changes.
         var (key, value) = (wrong.Key, wrong.Value == "(not set)" ? "" : wrong.Value.Trim('"'));
         var written = _written.GetValueOrDefault(key);
         // A key can be wrong because raft. is missing.

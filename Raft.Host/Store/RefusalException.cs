@@ -59,7 +59,7 @@ internal sealed class RefusalException(Refusal kind, string reason) : Exception(
     public static RefusalException Of(Limit limit) => new(Refusal.OverLimit, limit.Text) { Limit = limit };
 
     /// <summary>A reply of the store that is no result.</summary>
-    public static RefusalException Of(KeyValueReply reply) => reply == PagedReads.Overtaken
+    public static RefusalException Of(KeyValueReply reply) => ReferenceEquals(reply, PagedReads.Overtaken)
         ? Of(Limit.Overtaken)
         : new(Refusal.ByStore, reply.GetType().Name) { Reply = reply, Limit = Limit.Of(reply) };
 }

@@ -56,7 +56,8 @@ export class PagedList {
     // A list that takes long is read less often.
     const again = () => this.timer = setTimeout(() => document.hidden ? again() : this.load(),
       Math.max(REFRESH_MS, once ? 0 : 5 * Math.min(2000, Date.now() - begun)));
-    if (!once || !part.items || part.note?.includes("still"))
+    // Up to 0.6.0, only the note says that a list is partial.
+    if (!once || !part.items || (part.isPartial ?? part.note?.includes("still")))
       again();
   }
 

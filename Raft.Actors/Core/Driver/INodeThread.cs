@@ -36,7 +36,8 @@ internal interface INodeThread
     /// Gives up the state between two turns, and gets it again from a leader. The only voter stops instead.
     /// </summary>
     /// <param name="reason">The reason, as a clause for the log.</param>
-    void DiscardState(string reason);
+    /// <param name="isReset">Whether its files are sound, and only their content is unwanted.</param>
+    void DiscardState(string reason, bool isReset = false);
 
     /// <summary>Begins a repair if a damaged file caused the failure. Returns false if it had another cause.</summary>
     bool Repairs(Exception failure);

@@ -34,12 +34,12 @@ internal sealed partial class NodeDriver
         Stop(Replay.Explain(entry, broken), broken);
     }
 
-    public void DiscardState(string reason)
+    public void DiscardState(string reason, bool isReset = false)
     {
         if (Role is null)
-            Discard(reason);
+            Discard(reason, isReset);
         else
-            Then(_ => Discard(reason))(null);
+            Then(_ => Discard(reason, isReset))(null);
     }
 
     public bool Repairs(Exception failure)
@@ -76,11 +76,11 @@ internal sealed partial class NodeDriver
     /// Ends the role, and restarts the node with a new state machine. A leader names its successor, but does not wait
     /// for it: it can apply no more entries.
     /// </summary>
-    public Signal? Discard(string reason)
+    public Signal? Discard(string reason, bool isReset = false)
     {
         if (_isStopped || _isSuspended || _repair.IsPending)
             return null;
-        if (_repair.Begin(reason) is { } hopeless)
+        if (_repair.Begin(reason, isReset) is { } hopeless)
         {
             StopForDamage(hopeless);
             return null;

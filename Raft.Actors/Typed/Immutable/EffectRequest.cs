@@ -24,6 +24,7 @@ internal enum EffectRequestOutcome
 /// </summary>
 internal static class EffectRequest
 {
+    // Released leaders store these endings in the log, without a code. They are a format, and must never change.
     private const string HasEnded = "it has ended, or has never existed", IsRunning = "an attempt is running";
 
     /// <summary>Returns the entry that the log gets for an order.</summary>

@@ -24,6 +24,8 @@ internal sealed class AkkaFormat
 {
     private const int JsonId = 1;
     private const byte HasZeros = (byte)'\n';
+
+    // The text is from Newtonsoft.Json, which has no type or code for this failure.
     private const string UnknownMember = "Could not find member";
 
     private static readonly ConditionalWeakTable<ActorSystem, AkkaFormat> BySystem = [];

@@ -193,7 +193,7 @@ internal sealed class BackupVerb : ClientVerb
     private int Refused(ParseResult line, HttpAnswer answer)
     {
         var code = Fail(line, answer);
-        if (!WantsJson(line) && answer.Problem is { Status: 503, Title: not HttpAnswer.NoNode }
+        if (!WantsJson(line) && answer is { Problem.Status: 503, IsUnanswered: false }
             && !_consistency.IsStale(line))
             WriteError(line, "--consistency stale saves what one node has, which may be old");
         return code;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Net;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Host.Api;
@@ -172,8 +173,8 @@ internal sealed class BenchVerb : Verb
         var most = report.Errors.OrderByDescending(error => error.Value).Select(error => error.Key).FirstOrDefault();
         var remedy = most switch
         {
-            "status 401" => "; use --token-file with a token",
-            "status 403" => "; use a token with the right to write",
+            _ when most == HttpTarget.ErrorOf(HttpStatusCode.Unauthorized) => "; use --token-file with a token",
+            _ when most == HttpTarget.ErrorOf(HttpStatusCode.Forbidden) => "; use a token with the right to write",
             _ when report.Target.StartsWith("akka", StringComparison.Ordinal) =>
                 "; check the address (raft.members) and the secret (--secret-file). "
                 + "Nodes with raft.host.peers.tls accept no plain Akka.Remote: use --transport http",

@@ -6,9 +6,6 @@ namespace Raft.Actors.Driver;
 /// <summary>An operator's order to replace the state of a node by that of the leader.</summary>
 internal static class StateReset
 {
-    /// <summary>The reason of a repair that an operator has ordered.</summary>
-    public const string Reason = "an operator requested it";
-
     /// <summary>
     /// Answers the order and discards the state. It refuses unless there is a trustworthy node to copy a new state
     /// from.
@@ -18,7 +15,7 @@ internal static class StateReset
         var refusal = RefusalOf(order, node);
         caller.Answer(refusal ?? new CommandAnswer.Committed(node.Role.Replica.CommitIndex, node.Ledger.Term, default));
         if (refusal is null)
-            thread.DiscardState(Reason);
+            thread.DiscardState("an operator requested it", isReset: true);
     }
 
     private static CommandAnswer? RefusalOf(ResetState order, INodeState node)

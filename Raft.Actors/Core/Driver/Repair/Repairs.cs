@@ -14,13 +14,16 @@ internal sealed class Repairs
     /// <summary>Why the node must not use the state on its disk, or null.</summary>
     public string? Reason { get; private set; }
 
+    /// <summary>Whether the latest repair replaces a state whose files are sound.</summary>
+    public bool IsReset { get; private set; }
+
     /// <summary>Records a repair. Returns false if there were too many.</summary>
-    public bool TryBegin(string reason, TimeSpan now)
+    public bool TryBegin(string reason, bool isReset, TimeSpan now)
     {
         while (_recent.TryPeek(out var oldest) && now - oldest >= Period)
             _recent.Dequeue();
         _recent.Enqueue(now);
-        Reason = reason;
+        (Reason, IsReset) = (reason, isReset);
         return _recent.Count <= Most;
     }
 

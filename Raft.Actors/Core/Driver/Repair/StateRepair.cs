@@ -43,14 +43,14 @@ internal sealed class StateRepair(
     public void Start(Repairs repairs) => (_repairs, _reason) = (repairs, repairs.Reason ?? _reason);
 
     /// <summary>Decides to restart without the state. Returns the reason to stop instead, or null.</summary>
-    public string? Begin(string reason)
+    public string? Begin(string reason, bool isReset)
     {
         var (ledger, members) = (node.Ledger, node.Role?.Replica.Lost.Members ?? node.Ledger.Configuration);
         var hasPeers = members.Voters.Union(members.Outgoing).Any(voter => voter != node.Settings.Node);
         var hasSource = Stored?.Lost is not null || (hasPeers && ledger.Log.LastIndex > 0);
         if (RecoveryOrder.Choose(Loss.State, at => at == RecoverySource.Peer && hasSource) == RecoverySource.Stop)
             return WithoutCopy(reason);
-        if (!_repairs.TryBegin(reason, node.Now))
+        if (!_repairs.TryBegin(reason, isReset, node.Now))
             return $"{reason}. This node has replaced its state {Repairs.Most} times in {Repairs.Period.TotalMinutes} "
                 + "minutes. Check its disk, and start it again";
         thread.WarnOfRepair(
@@ -123,7 +123,7 @@ internal sealed class StateRepair(
         if (received.Message is not InstallSnapshot chunk || node.Role.Replica is not { OutvotedAt: > 0 } replica
             || chunk.Snapshot.Index <= replica.CommitIndex)
             return false;
-        thread.DiscardState(Overtaken);
+        thread.DiscardState(Overtaken, isReset: true);
         return true;
     }
 
@@ -165,7 +165,7 @@ internal sealed class StateRepair(
         }
 
         string? place = null;
-        var isReset = _reason is StateReset.Reason or Overtaken;
+        var isReset = _repairs.IsReset;
         thread.Background(() => place = images.SetAside(former, isReset), Then(() =>
         {
             _former = null;

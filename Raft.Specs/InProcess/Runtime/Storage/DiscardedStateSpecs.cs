@@ -34,8 +34,8 @@ public sealed class DiscardedStateSpecs : IAsyncLifetime, IDisposable
             await _group.Set(1, "last", "early");
         }
 
-        await Discard("before the reset", StateReset.Reason, "snapshots.db-reset");
-        await Discard("after the reset", "a file is damaged", "snapshots.db-damaged");
+        await Discard("before the reset", isReset: true, "snapshots.db-reset");
+        await Discard("after the reset", isReset: false, "snapshots.db-damaged");
         var aside = Path.Combine(_group.FolderOf(1), "snapshots.db-reset", DiskNode.PersistenceId);
         var folder = Path.GetDirectoryName(_node.Snapshots)!;
         Directory.Delete(folder);
@@ -65,11 +65,21 @@ public sealed class DiscardedStateSpecs : IAsyncLifetime, IDisposable
         Assert.Equal(last, StateTrust.Of(images.LoadMark()).OutvotedAt);
     }
 
-    private async Task Discard(string last, string reason, string aside)
+    private async Task<CommandAnswer> Reset()
+    {
+        // A leader refuses it.
+        await _group[1].Client.TransferLeadership(new NodeId("n2"), DiskNode.MaxWait);
+        return await _group[1].Client.Order(new ResetState(new NodeId("n1")), DiskNode.MaxWait);
+    }
+
+    private async Task Discard(string last, bool isReset, string aside)
     {
         await _group.Set(1, "last", last);
         await _group.Get(1, "last");
-        _group[1].DiscardState(reason);
+        if (isReset)
+            await Wait.For("the reset is accepted", Reset, answer => answer is CommandAnswer.Committed);
+        else
+            _group[1].DiscardState("a file is damaged");
         await Wait.Until(
             "the state is aside", () => Task.FromResult(Directory.Exists(Path.Combine(_group.FolderOf(1), aside))));
         Assert.Equal(last, await _group.Get(1, "last"));
