@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 
@@ -37,6 +38,9 @@ internal static class ShardStatus
             answers.RemoveAll(one => one.LastIndex == 0 && !best.Configuration.IsMember(one.Node));
         var running = answers.FindAll(one => one.Symptoms.All(symptom => symptom.Code != ProblemCode.NodeStopped));
         var members = best.Configuration.Members.IsEmpty ? MemberClients.Of(group).Members : best.Configuration;
+        var problems = group.Judge.Of(answers).ToList();
+        if (group.Placed?.Latest?.View is { } set && set.Shards[group.Link.Shard!.Index] is var shard)
+            problems.RemoveAll(one => ExplainedProblems.Includes(set, shard, members, one.Symptom));
         return new ShardBody(
             name, best.Leader?.Value, best.Term, best.CommitIndex,
             [
@@ -44,7 +48,7 @@ internal static class ShardStatus
                     member.Node, member.Address, member.Role!, member.Priority,
                     running.Find(one => one.Node.Value == member.Node)?.AppliedIndex)),
             ],
-            [.. GroupProblemBody.Of(group.Judge.Of(answers), isAdmin).UnionBy(heard, one => (one.Code, one.Member))])
+            [.. GroupProblemBody.Of(problems, isAdmin).UnionBy(heard, one => (one.Code, one.Member))])
         {
             Bytes = best.StateBytes ?? group.PlacedShard?.Lead?.MemoryBytes,
             Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -39,10 +40,16 @@ internal sealed class MoveVerb : Verb
         var plan = _offline.Plan(line);
         await using var offline = OfflineSystem.Open(plan);
         var named = line.GetValue(_members) is { } text ? OfflineOptions.Members(text) : null;
-        var replicas = await ReplicasOf(offline);
+        // A host without any replica has only the number of shards.
+        var count = plan.Store is not null || plan.HasData() ? 0 : await offline.Node.CountOf(plan.Group);
+        var isSet = count > 0 || plan.NamesSet();
+        var replicas = isSet
+            ? await ShardsOf(offline, count)
+            : [new(offline.Node, (await offline.Read(_ => { })).Ledger.Configuration)];
         var known = replicas.SelectMany(one => one.Members.Members.Keys).Distinct().ToList();
-        if (known.Count > 0 && named?.FirstOrDefault(member => !known.Contains(member.Node)) is { } unknown)
-            throw new UsageException($"{unknown.Node} is not a member. The members are {string.Join(", ", known)}");
+        var valid = isSet ? [.. known.Union(await HostsOf(offline)).Order()] : known;
+        if ((isSet || valid.Count > 0) && named?.FirstOrDefault(member => !valid.Contains(member.Node)) is { } unknown)
+            throw new UsageException($"{unknown.Node} is not a member. The members are {string.Join(", ", valid)}");
         IReadOnlyList<Member> wanted = named ?? [.. plan.Raft.ListedMembers.Members.Values];
         var moved = await Move(replicas, wanted);
         line.InvocationConfiguration.Output.WriteLine(line.GetValue(_json)
@@ -52,6 +59,7 @@ internal sealed class MoveVerb : Verb
                 ["members"] = new JsonObject(moved.Select(member =>
                     KeyValuePair.Create<string, JsonNode?>(member.Node.Value, member.Address))),
             }.ToJsonString()
+            : moved.Count == 0 ? $"{plan.Name} has no replica of {plan.Group}, so its folder needs no change"
             : $"{plan.Name} finds the members at "
                 + string.Join(", ", moved.Select(member => $"{member.Node}={member.Address}")));
         if (named is null && known.Except(wanted.Select(one => one.Node)).ToList() is [_, ..] unlisted)
@@ -64,19 +72,30 @@ internal sealed class MoveVerb : Verb
         return ExitCode.Done;
     }
 
-    /// <summary>The node of a group, or those of all shards with data if the name is that of a set.</summary>
-    private static async Task<List<StoredMembers>> ReplicasOf(OfflineSystem offline)
+    /// <summary>The nodes of a set that have stored any addresses.</summary>
+    private static async Task<List<StoredMembers>> ShardsOf(OfflineSystem offline, int count)
     {
-        if (!offline.Plan.NamesSet())
-            return [new(offline.Node, (await offline.Read(_ => { })).Ledger.Configuration)];
+        var withData = offline.Plan.StoredShards(offline.Plan.Group).Select(one => one.Group).OfType<string>().ToList();
         List<StoredMembers> replicas = [];
-        foreach (var shard in offline.Plan.StoredShards(offline.Plan.Group).Select(one => one.Group).Distinct())
+        foreach (var shard in withData.Union(ShardPlace.All(offline.Plan.Group, count).Select(one => one.Group)))
         {
-            if (shard is not null && offline.NodeOf(shard) is var node)
-                replicas.Add(new(node, (await node.Read(_ => { })).Ledger.Configuration));
+            var node = offline.NodeOf(shard);
+            var (ledger, _, damage) = await node.Read(_ => { });
+            // Data that is damaged, or under another node's name, is included so that the move refuses it.
+            if (damage is null && ledger.Bootstrap is not null
+                ? !ledger.Configuration.Members.IsEmpty
+                : withData.Contains(shard))
+                replicas.Add(new(node, ledger.Configuration));
         }
 
         return replicas;
+    }
+
+    /// <summary>The hosts of a set, including those that share no shard with this one.</summary>
+    private static async Task<IEnumerable<NodeId>> HostsOf(OfflineSystem offline)
+    {
+        var placed = (await offline.Node.PlacementOf(offline.Plan.Group).Read())?.Hosts ?? [];
+        return placed.Select(host => host.Node).Concat(offline.Plan.Raft.ListedMembers.Members.Keys);
     }
 
     /// <summary>Returns all members afterwards. The list may have nodes that a replica does not know.</summary>

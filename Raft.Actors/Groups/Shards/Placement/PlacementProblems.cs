@@ -12,7 +12,11 @@ namespace Raft.Actors.Placement;
 /// <param name="blocked">Why nothing moves in the whole set, as a clause; or null.</param>
 internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string? blocked)
 {
+    // Moving shards are listed singly, because "bank-1 to bank-4" would read like a destination.
+    private const int MostNamed = 6;
+
     private readonly ILookup<int, PlacementWait> _waits = plan.Waits.ToLookup(wait => wait.Shard);
+    private Symptom? _newAddresses;
 
     /// <summary>The symptoms of a shard. Those of the whole set go with the first one.</summary>
     /// <param name="shard">The shard.</param>
@@ -59,7 +63,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (set.IsDrill)
             return "Moves nothing, because this is a drill";
         if (set.Shards.Where(shard => shard.IsMoving).ToList() is [_, ..] moving)
-            return $"Moves {set.NamesOf(moving)}"
+            return $"Moves {string.Join(", ", moving.Take(MostNamed).Select(set.NameOf))}"
+                + (moving.Count > MostNamed ? $" and {moving.Count - MostNamed} more" : "")
                 + (plan.Steps.Any(step => step.IsQueued) ? ", and more afterwards" : "");
         if (plan.Steps is [var step, ..])
             return step.Reason;
@@ -98,6 +103,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (WhichCanTakeNone(loads.CanApply) is [_, ..] unfit)
             yield return $"The release on {Names(unfit)} is too old for another replica or has deleted its class, so "
                 + "deploy that of the other hosts";
+        if (set.Hosts.Where(host => host is { IsLive: true, IsRemoved: true }).ToList() is [var first, ..] drained)
+            yield return $"No replica goes to {Names(drained.Select(host => host.Node))} after the drain. To use a "
+                + $"host again: raft add {first.Node} {first.Entry.Address} --group {set.Settings.Set}";
     }
 
     private List<NodeId> WhichCanTakeNone(Func<ShardView, HostView, bool> canTake) =>
@@ -130,6 +138,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
 
     private Symptom? Outage(ShardView shard, bool isElsewhere)
     {
+        if (NewAddresses.Stranded(set, shard).Count > 0)
+            return _newAddresses ??= NewAddresses.SymptomOf(set);
         var silent = shard.Members.Members.Keys.Where(member => !set[member].IsLive).ToList();
         var hasData = shard.Replicas.Values.Any(one => one.Has(ReplicaTraits.HasData) && shard.IsCurrent(one));
         var emptied = shard.Members.Voters.Where(one => set[one].IsLive && !shard.Replicas.ContainsKey(one)).ToList();

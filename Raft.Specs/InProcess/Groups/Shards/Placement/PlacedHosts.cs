@@ -72,6 +72,9 @@ internal sealed class PlacedHosts : IAsyncDisposable
 
     public string AddressOf(int host) => $"127.0.0.1:{_ports[host]}";
 
+    /// <summary>Gives a stopped host another address.</summary>
+    public void Readdress(int host) => _ports[host] = FreePort.Next();
+
     public ActorSystem SystemOf(int host) => Shop[host].GetRequiredService<ActorSystem>();
 
     public RaftShards ShardsOf(int host) =>

@@ -107,5 +107,49 @@ public sealed class PlacementAdviceSpecs
         Assert.Contains("may have the right state", HistoryRules.WhyNotSetAside(set, set.Shards[0], Id('b')));
     }
 
+    [Theory]
+    [InlineData("abcd", "", "a=a:2,b=b:2,c=c:2,d=d:2")]
+    [InlineData("b", "c", "a=a:1,b=b:2,d=d:1")]
+    [InlineData("c", "", null)]
+    [InlineData("abcd", "bc", null)]
+    public void The_status_names_raft_move_only_if_that_gives_a_shard_its_majority(
+        string moved, string down, string? list)
+    {
+        var set = new SetSketch("abcd", "abc");
+        foreach (var host in "abc")
+            set.Replicas(host, replica => replica with { Traits = ReplicaTraits.HasData, Lead = null });
+        foreach (var host in moved)
+            set.Host(host, view => view with { Entry = view.Entry with { Address = $"{host}:2" } });
+        foreach (var host in down)
+            set.Host(host, view => view with { Report = null });
+
+        var advice = Assert.Single(ProblemsOf(set).Of(set.View.Shards[0], isElsewhere: true, isDown: true)).Advice!;
+
+        Assert.Equal(list, advice.Split("raft move --config FILE --group bank --members ").ElementAtOrDefault(1));
+    }
+
+    [Fact]
+    public void The_status_says_how_to_take_back_a_drained_host() =>
+        Assert.EndsWith("raft add d d:1 --group bank", ProblemsOf(new SetSketch("abcd", "abc").Remove('d')).Summary());
+
+    [Fact]
+    public void Moving_shards_are_named_singly_and_an_arrival_that_catches_up_is_no_problem()
+    {
+        var set = new SetSketch("abcd", "abc", "abc", "abc");
+        var moving = ClusterConfiguration.Create(
+            [.. MembersOf("abcd").Members.Values], MembersOf("abc").Voters, [], MembersOf("abd").Voters, null);
+        foreach (var entry in set.Entries)
+            set.Entries[entry.Shard] = entry with { Members = moving };
+
+        Assert.Equal("Moves bank-1, bank-2, bank-3", ProblemsOf(set).Summary());
+        Assert.True(IsExplained(ProblemCode.Starting, 'd'));
+        Assert.False(IsExplained(ProblemCode.Starting, 'b'));
+        Assert.False(IsExplained(ProblemCode.NodeStopped, 'd'));
+        Assert.False(IsExplained(ProblemCode.MemberSilent, 'd'));
+
+        bool IsExplained(ProblemCode code, char host) =>
+            ExplainedProblems.Includes(set.View, set.View.Shards[0], moving, new(code, Id(host), ""));
+    }
+
     private static PlacementProblems ProblemsOf(SetSketch set) => new(set.View, PlacementPlan.Of(set.View), null);
 }
