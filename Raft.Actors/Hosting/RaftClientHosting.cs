@@ -24,7 +24,8 @@ public static class RaftClientHosting
     /// <param name="group">The name of the group, or of the shards.</param>
     /// <param name="nodes">
     /// Null if this process has a node. Otherwise the addresses of some nodes, <c>akka.tcp://system@host:port</c>; the
-    /// host then needs an actor system with Akka.Remote: see <see cref="RaftClient.Connect"/>.
+    /// host then needs an actor system with Akka.Remote: see <see cref="RaftClient.Connect"/>. For shards in other
+    /// processes, use <see cref="AddRaftShardsClient"/>.
     /// </param>
     /// <param name="timeout">The time limit of each request; 30 s by default.</param>
     /// <param name="json">In a process without a node: the options of the state machine, if it has some.</param>
@@ -34,7 +35,7 @@ public static class RaftClientHosting
         where TMachine : RaftMachine
     {
         var addresses = nodes?.Select(Address.Parse).ToList();
-        services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) =>
+        return Add(services, group, provider =>
         {
             // Not before the first request: the actor system can need a service that has this client.
             var remote = new Lazy<RaftClient>(() => RaftClient.Connect(SystemOf(provider, group), group, addresses!));
@@ -42,6 +43,45 @@ public static class RaftClientHosting
             return new MachineClient<TMachine>(
                 () => addresses is null ? RouteTo(provider, group) : Task.FromResult(route), timeout, json);
         });
+    }
+
+    /// <summary>
+    /// Registers an <see cref="IRaftClient{TMachine}"/> for shards in other processes, as
+    /// <see cref="AddRaftClient"/> does for a group. It sends each request to the shard of its key.
+    /// </summary>
+    /// <typeparam name="TMachine">The state machine. The client does not create it.</typeparam>
+    /// <param name="services">The host's services, which must have an actor system with Akka.Remote.</param>
+    /// <param name="name">The common name of the shards.</param>
+    /// <param name="count">Their number, at least 1. The shards refuse a client with another one.</param>
+    /// <param name="nodes">The addresses of some hosts: see <see cref="ShardedClient.Connect"/>.</param>
+    /// <param name="keyOf">The same function as in <c>WithRaftShards</c>. Nothing can check that.</param>
+    /// <param name="timeout">The time limit of each request; 30 s by default.</param>
+    /// <param name="json">The options of the state machine, if it has some.</param>
+    public static IServiceCollection AddRaftShardsClient<TMachine>(
+        this IServiceCollection services, string name, int count, IEnumerable<string> nodes,
+        Func<object, string> keyOf, TimeSpan? timeout = null, JsonSerializerOptions? json = null)
+        where TMachine : RaftMachine
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
+        ArgumentNullException.ThrowIfNull(keyOf);
+        var addresses = nodes.Select(Address.Parse).ToList();
+        return Add(services, name, provider =>
+        {
+            var set = new Lazy<ShardedClient>(
+                () => ShardedClient.Connect(SystemOf(provider, name), name, count, addresses));
+            var route = new ClientRoute(one => set.Value.For(keyOf(one)), () => set.Value.Shards[0], HasFeed: false)
+            {
+                All = () => set.Value.Shards,
+            };
+            return new MachineClient<TMachine>(() => Task.FromResult(route), timeout, json);
+        });
+    }
+
+    private static IServiceCollection Add<TMachine>(
+        IServiceCollection services, string group, Func<IServiceProvider, MachineClient<TMachine>> create)
+        where TMachine : RaftMachine
+    {
+        services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) => create(provider));
         // The client that the application names first stays the one without a key, whatever groups it has added.
         if (services.FirstOrDefault(one => one is DefaultClient && one.ServiceType == typeof(IRaftClient<TMachine>))
             is { } standIn)

@@ -318,7 +318,7 @@ public sealed class RaftClient : IDisposable
         var submit = new ClientGateway.Submit(
             request, timeout, waiting, RaftTracing.ParentOf(traced), Shard, rights?.Version ?? 0)
         {
-            MayLeave = Reach.Covers(request),
+            MayLeave = Reach.Covers(request) || IsQueryOfAbsentShard(request),
         };
         Gateway.Tell(submit, ActorRefs.NoSender);
         // Ends the wait if the gateway stops or the caller cancels.
@@ -365,6 +365,11 @@ public sealed class RaftClient : IDisposable
 
     private string? EndOf(bool mayLeave) =>
         Setup?.EndOf(Own?.Invoke(), mayLeave) ?? (_ended.IsCompletedSuccessfully ? _ended.Result : null);
+
+    /// <summary>The empty node of a placed shard never gets a state, so even a stale query needs a replica.</summary>
+    private bool IsQueryOfAbsentShard(IClientRequest request) =>
+        Reach == Reach.Group && request is ClientRead { Query.IsEmpty: false }
+        && Own?.Invoke() is { Link.LastIndex: 0, Location.IsElsewhere: true };
 
     private static T Expect<T>(IClientRequest<T> request, ClientAnswer answer)
         where T : ClientAnswer =>

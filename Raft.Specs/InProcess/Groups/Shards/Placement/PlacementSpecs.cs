@@ -39,6 +39,18 @@ public sealed class PlacementSpecs
         foreach (var account in bank.Accounts)
             Assert.Equal(12, await shards.For(account).For<Bank>().Send(new Deposit(account, 1)));
 
+        var remote = RemoteClient(outside, 4, $"akka.tcp://shop@{bank.AddressOf(5)}");
+        foreach (var (account, shard) in bank.Accounts.Zip(bank.ShardsOf(5).Groups))
+        {
+            Assert.Equal(13, await remote.Send(new Deposit(account, 1)));
+            Assert.Equal(13, await remote.Read(new BalanceOf(account)));
+            var stale = await shard.Client.For<Bank>().TryRead(new BalanceOf(account), ReadConsistency.Stale);
+            Assert.InRange(stale.Value, 5, 13);
+        }
+
+        var miscounted = RemoteClient(outside, 2, $"akka.tcp://shop@{bank.AddressOf(5)}");
+        Assert.Contains("bank has 4 shards", $"{(await miscounted.TrySend(new Deposit("ana", 1))).Outcome}");
+
         var owner = (await bank.Online(0, "status", "--shard-of", bank.Accounts[2])).Output.TrimEnd().Split('\t');
         Assert.Equal(("bank-3", string.Join(',', bank.HostsOf(2).Select(host => $"n{host}"))), (owner[0], owner[2]));
     }
@@ -181,6 +193,18 @@ public sealed class PlacementSpecs
         Assert.Equal([2, 0, 2, 2], bank.Running.Select(bank.ReplicasOn));
         foreach (var host in bank.Running)
             Assert.All(await bank.Balances(host), balance => Assert.Equal(5, balance));
+    }
+
+    private static IRaftClient<Bank> RemoteClient(ActorSystem system, int count, params string[] addresses)
+    {
+        var services = new ServiceCollection().AddSingleton(system);
+        services.AddRaftShardsClient<Bank>("bank", count, addresses, request => request switch
+        {
+            Deposit deposit => deposit.Account,
+            BalanceOf query => query.Account,
+            _ => throw new ArgumentException("it has no account"),
+        });
+        return services.BuildServiceProvider().GetRequiredService<IRaftClient<Bank>>();
     }
 
     private static IAsyncEnumerable<RaftChange<RaftMap<string, long>>> FeedOf(
