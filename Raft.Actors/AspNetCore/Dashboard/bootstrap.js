@@ -10,12 +10,13 @@ const button = el("button", { type: "button", onclick: order }, "Found a new clu
 const outcome = el("p", { class: "result", role: "status" });
 const offer = el("div", { id: "bootstrap" }, button, outcome);
 
-/** Shows the button at the end of a place, as long as it is the cure for one of these problems. */
+/** Shows the button at the end of the first place that has a problem which it cures. */
 export function offerBootstrap(place, problems) {
-  if (!problems.some((problem) => problem.command === "raft bootstrap"))
-    offer.remove();
-  else if (!offer.isConnected)
+  const isCure = problems.some((problem) => problem.command === "raft bootstrap");
+  if (isCure && !offer.isConnected)
     place.append(offer);
+  else if (!isCure && offer.parentNode === place)
+    offer.remove();
 }
 
 async function order() {

@@ -1,4 +1,4 @@
-// The overview of an application: one row for each group that has a node in its process.
+// The overview of an application: a card for each set, and a row for each other group that has a node in its process.
 
 import { askWithToken, showTokenButton } from "./access.js";
 import { offerBootstrap } from "./bootstrap.js";
@@ -11,12 +11,16 @@ const KINDS = { machine: "RaftMachine", journal: "journal" };
 
 await askWithToken("v1/groups?count=1").catch(() => null);
 showTokenButton();
-showSets(byId("sets"));
+const hasSets = await showSets(byId("sets"));
 const list = new PagedList(byId("groups"));
 list.open({
-  url: "v1/groups",
+  url: hasSets ? "v1/groups?shards=false" : "v1/groups",
+  olderUrl: "v1/groups",
   empty: "This process has no node. A process finds the groups of AddRaftGroup, and those of the ActorSystem among its services.",
-  shown: (part) => offerBootstrap(byId("groups"), (part.items ?? []).flatMap((group) => group.problems ?? [])),
+  shown: (part) => {
+    byId("groups").hidden = hasSets && part.total === 0;
+    offerBootstrap(byId("groups"), (part.items ?? []).flatMap((group) => group.problems ?? []));
+  },
   headings: ["Group", "Kind", "This node", "Leader", "Members", "Problems"],
   cellsOf: (group) => [
     el("a", { href: `groups/${encodeURIComponent(group.name)}/` }, group.name), KINDS[group.kind] ?? "state machine",
@@ -25,7 +29,6 @@ list.open({
     // Behind a load balancer, a process of an earlier version can answer.
     !group.problems ? group.problem ?? group.health
       : group.problems.length === 0 ? el("span", { class: "healthy" }, "none")
-        : group.set ? el("span", { class: "unhealthy" }, `${count(group.problems.length)}, listed with its set`)
-          : el("ul", {}, ...group.problems.map(problemLine)),
+        : el("ul", {}, ...group.problems.map(problemLine)),
   ],
 });

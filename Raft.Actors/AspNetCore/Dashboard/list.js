@@ -8,7 +8,7 @@ const REFRESH_MS = 2000;
 
 /**
  * @typedef {{url: string, headings: (Node | string)[], cellsOf: (item: object) => (Node | string)[], empty: string,
- *   once?: boolean, shown?: (part: object) => void}} View
+ *   olderUrl?: string, once?: boolean, shown?: (part: object) => void}} View
  */
 
 export class PagedList {
@@ -40,12 +40,15 @@ export class PagedList {
   async load() {
     if (!this.view)
       return;
-    const [load, { url, once }, begun] = [++this.loads, this.view, Date.now()];
+    const [load, { url, olderUrl, once }, begun] = [++this.loads, this.view, Date.now()];
     clearTimeout(this.timer);
-    const address = `${url}${url.includes("?") ? "&" : "?"}from=${this.starts.at(-1)}&count=${ROWS}&timeout=2s`;
-    let part = await read(address);
+    const address = (base) => `${base}${base.includes("?") ? "&" : "?"}from=${this.starts.at(-1)}&count=${ROWS}&timeout=2s`;
+    let part = await read(address(url));
+    // Behind a load balancer, a process of an earlier version can refuse a new parameter.
+    if (part.status === 400 && olderUrl)
+      part = await read(address(olderUrl));
     if (part.status === 503)
-      part = { ...await read(`${address}&consistency=stale`), isStale: true };
+      part = { ...await read(`${address(url)}&consistency=stale`), isStale: true };
     if (load !== this.loads)
       return;
     // The last items of a list have gone.

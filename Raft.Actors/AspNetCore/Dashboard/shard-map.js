@@ -24,14 +24,18 @@ function markOf(shard, node, move) {
   return move?.from.includes(node) ? mark(role, "leaving") : mark(role);
 }
 
-const moveText = ({ shard, from, to }) =>
-  [`${shard} moves`, from.length > 0 && `from ${from.join(", ")}`, to.length > 0 && `to ${to.join(", ")}`].filter(Boolean).join(" ");
+const moveText = ({ shard, from, to, ended }) =>
+  [shard, ended ? "moved" : "moves", from.length > 0 && `from ${from.join(", ")}`, to.length > 0 && `to ${to.join(", ")}`].filter(Boolean).join(" ");
+
+const sizeOf = (bytes) => bytes === undefined ? "" : size(bytes);
 
 export class ShardMap {
   constructor(set) {
     [this.first, this.before, this.rates] = [0, new Map(), new Map()];
     [this.zones, this.headings, this.rows] = [el("tr", { class: "zones" }), el("tr"), el("tbody")];
     this.moves = el("ul", { class: "moves", "aria-label": "The moves in progress" });
+    this.finished = el("ul");
+    this.recent = el("details", { class: "recent" }, el("summary", {}, "Recent moves"), this.finished);
     this.range = el("span");
     const turn = (text, by) => el("button", { type: "button", onclick: () => this.#draw(this.first += by) }, text);
     this.pages = el("div", { class: "buttons small" }, this.range, this.back = turn("Previous", -ROWS), this.next = turn("Next", ROWS));
@@ -40,11 +44,11 @@ export class ShardMap {
     this.element = el("div", { class: "shard-map", hidden: "" }, this.moves,
       el("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": `The shards of ${set}` },
         el("table", {}, el("thead", {}, this.zones, this.headings), this.rows)),
-      el("div", { class: "head" }, el("p", { class: "key" }, ...key), this.pages));
+      el("div", { class: "head" }, el("p", { class: "key" }, ...key), this.pages), this.recent);
   }
 
   /** Shows the status of all shards. The hosts are sorted by their zones. */
-  show(shards, hosts, moves) {
+  show(shards, hosts, placement) {
     const now = performance.now();
     for (const { name, term, commitIndex } of shards) {
       // After an election or a restore, two indexes say nothing about the load.
@@ -52,14 +56,20 @@ export class ShardMap {
       this.rates.set(name, before?.term === term ? Math.max(0, commitIndex - before.commitIndex) * 1000 / (now - before.now) : null);
       this.before.set(name, { term, commitIndex, now });
     }
-    this.shown = { shards, hosts, moves };
+    const finished = placement?.recentMoves ?? [];
+    this.recent.hidden = finished.length === 0;
+    replace(this.finished, finished, (move) =>
+      el("li", {}, el("time", { datetime: move.ended }, new Date(move.ended).toLocaleString("sv")), " ", moveText(move)));
+    this.shown = { shards, hosts, moves: placement?.moves ?? [], isPlaced: Boolean(placement) };
     this.#draw();
   }
 
   #draw() {
-    const { shards, hosts, moves } = this.shown;
+    const { shards, hosts, moves, isPlaced } = this.shown;
     const some = shards.slice(this.first, this.first + ROWS);
-    const headings = ["Shard", "Size", "Writes/s", ...hosts.map((host) => host.node)];
+    // A replica needs more than its size, so these are the figures to compare with a host's room.
+    const needs = isPlaced ? ["Needs in memory", "Needs on disk"] : [];
+    const headings = ["Shard", "Size", "Writes/s", ...hosts.map((host) => host.node), ...needs];
     const zones = hosts.some((host) => host.zone) ? [...Map.groupBy(hosts, (host) => host.zone)] : [];
     this.element.hidden = shards.length === 0;
     replace(this.moves, moves, (move) => el("li", {}, moveText(move)));
@@ -76,8 +86,9 @@ export class ShardMap {
     const rate = this.rates.get(shard.name);
     return [
       el("a", { href: `groups/${encodeURIComponent(shard.name)}/`, class: shard.leader ? null : "unhealthy" }, shard.name),
-      shard.bytes === undefined ? "" : size(shard.bytes), rate === null ? "" : count(Math.round(rate)),
+      sizeOf(shard.bytes), rate === null ? "" : count(Math.round(rate)),
       ...hosts.map((host) => markOf(shard, host.node, move)),
+      ...this.shown.isPlaced ? [shard.memoryNeeded, shard.diskNeeded].map(sizeOf) : [],
     ];
   }
 }

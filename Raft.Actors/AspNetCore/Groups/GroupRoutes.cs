@@ -115,8 +115,15 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
 
     private async Task Overview(HttpContext context, bool isAdmin)
     {
-        if (await ContentsApi.Read(context) is not { } asked)
+        if (await ContentsApi.Read(context, "shards") is not { } asked)
             return;
+        var shards = RequestReader.Target(context)["shards"];
+        if (shards is not (null or "true" or "false"))
+        {
+            await Problems.BadRequest(context, "shards must be true or false.");
+            return;
+        }
+
         // Shards in the order of their numbers.
         var all = _groups.All().OrderBy(group => group.Link.Shard?.Name ?? group.Name, StringComparer.Ordinal)
             .ThenBy(group => group.Link.Shard?.Index).ToList();
@@ -126,6 +133,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             return;
         }
 
+        all.RemoveAll(group => shards == "false" && group.Link.Shard is not null);
         var shown = await Task.WhenAll(all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count)
             .Select(group => Summary(group, isAdmin)));
         await ContentsApi.Send(

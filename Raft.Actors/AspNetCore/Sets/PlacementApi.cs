@@ -28,9 +28,9 @@ internal static class PlacementApi
         var moves = from shard in set.Shards
                     where shard.IsMoving
                     let before = shard.Members.IsJoint ? shard.Members.Outgoing : shard.Members.Voters
-                    select new MoveBody(
-                        set.NameOf(shard), [.. before.Except(shard.NextVoters).Select(host => host.Value)],
-                        [.. shard.NextVoters.Except(before).Select(host => host.Value)]);
+                    select MoveOf(set.NameOf(shard), before.Except(shard.NextVoters), shard.NextVoters.Except(before));
+        var recent = placed.RecentMoves.All.Select(
+            move => MoveOf(move.Shard, move.From, move.To) with { Ended = move.At.UtcDateTime });
         var state = round.State switch
         {
             AutopilotState.Settled => "settled",
@@ -38,7 +38,7 @@ internal static class PlacementApi
             AutopilotState.Waits => "waiting",
             _ => PlacementBody.Blocked,
         };
-        return new(set.Settings.Replicas, state, round.Summary, [.. hosts], [.. moves]);
+        return new(set.Settings.Replicas, state, round.Summary, [.. hosts], [.. moves]) { RecentMoves = [.. recent] };
     }
 
     /// <summary>
@@ -99,6 +99,9 @@ internal static class PlacementApi
                 context, Problems.Unavailable("Not complete", $"{failed.Message}. Repeat it.", "unknown"));
         }
     }
+
+    private static MoveBody MoveOf(string shard, IEnumerable<NodeId> from, IEnumerable<NodeId> to) =>
+        new(shard, [.. from.Select(host => host.Value)], [.. to.Select(host => host.Value)]);
 
     private static string StateOf(SetView set, HostView host) => host switch
     {

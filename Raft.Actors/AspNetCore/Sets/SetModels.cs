@@ -22,6 +22,12 @@ internal sealed record ShardBody(
 
     /// <summary>The size of its state. Absent if neither its state machine nor placement has an estimate.</summary>
     public long? Bytes { get; init; }
+
+    /// <summary>The <see cref="PlacedHostBody.MemoryRoom"/> that another replica needs. Only with placement.</summary>
+    public long? MemoryNeeded { get; init; }
+
+    /// <summary>The same for <see cref="PlacedHostBody.DiskRoom"/>.</summary>
+    public long? DiskNeeded { get; init; }
 }
 
 /// <summary>What placement knows and does, according to one host.</summary>
@@ -34,6 +40,9 @@ internal sealed record PlacementBody(
     int Replicas, string State, string Summary, IReadOnlyList<PlacedHostBody> Hosts, IReadOnlyList<MoveBody> Moves)
 {
     public const string Blocked = "blocked";
+
+    /// <summary>The last moves that this host has seen end, the latest first. Absent up to 0.6.0.</summary>
+    public IReadOnlyList<MoveBody>? RecentMoves { get; init; }
 }
 
 /// <summary>A host of a placed set.</summary>
@@ -57,7 +66,11 @@ internal sealed record PlacedHostBody(
 /// <summary>
 /// A move of a shard. It has no source if the shard only gains a replica, and no target if it loses one.
 /// </summary>
-internal sealed record MoveBody(string Shard, IReadOnlyList<string> From, IReadOnlyList<string> To);
+internal sealed record MoveBody(string Shard, IReadOnlyList<string> From, IReadOnlyList<string> To)
+{
+    /// <summary>When it has ended, in UTC; absent while it is in progress.</summary>
+    public DateTime? Ended { get; init; }
+}
 
 /// <summary>A host, with the numbers of the shards in which it has each role.</summary>
 /// <param name="Node">The name of its nodes.</param>

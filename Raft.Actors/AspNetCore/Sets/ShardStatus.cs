@@ -51,6 +51,8 @@ internal static class ShardStatus
             [.. GroupProblemBody.Of(problems, isAdmin).UnionBy(heard, one => (one.Code, one.Member))])
         {
             Bytes = best.StateBytes ?? group.PlacedShard?.Lead?.MemoryBytes,
+            MemoryNeeded = group.PlacedShard?.Lead?.MemoryBytes,
+            DiskNeeded = group.PlacedShard?.Lead?.DiskBytes,
             Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
         };
     }

@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
 using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.InProcess.Groups.Shards.Placement;
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Specs.Processes.Browser;
@@ -53,5 +54,30 @@ public sealed class SetCardSpecs
         await Expect(card).ToContainTextAsync("n1 is removed from 3 of 3 shards");
 
         Task Click(string name) => card.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
+    }
+
+    [BrowserFact]
+    public async Task A_placed_set_is_founded_on_its_card_which_then_shows_what_a_drain_has_moved()
+    {
+        await using var bank = await new PlacedHosts(size: 4).Start(0, 1, 2, 3);
+        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await playwright.Chromium.LaunchAsync(
+            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
+        var page = await browser.NewPageAsync(
+            new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        page.Dialog += (_, question) => question.AcceptAsync();
+        await page.GotoAsync($"{bank.Shop.Root()}/");
+        var card = page.Locator(".set");
+        await Wait.For("the hosts are ready", () => bank.Raft("bootstrap", "--dry-run"), check => check.Code == 0);
+
+        await card.Locator("#bootstrap button").ClickAsync();
+        await bank.Settled();
+        await bank.Online(0, "remove", "n3");
+
+        await Expect(card.Locator(".recent")).ToContainTextAsync("moved from n3 to");
+        await Expect(card).ToContainTextAsync($"raft add n3 {bank.AddressOf(3)} --group bank");
+        await Expect(card.Locator("[data-label='Needs on disk']").First).ToContainTextAsync("B");
+        await Expect(page.Locator("#groups")).ToBeHiddenAsync();
     }
 }

@@ -63,6 +63,8 @@ internal sealed class PlacedSet
 
     public AutopilotSettings Autopilot { get; }
 
+    public RecentMoves RecentMoves { get; } = new();
+
     /// <summary>What this host has concluded last, or null before its first round.</summary>
     public PlacementRound? Latest => _latest;
 
@@ -93,6 +95,7 @@ internal sealed class PlacedSet
     public void Show(PlacementRound round)
     {
         _latest = round;
+        RecentMoves.Update(round.View, _time.GetUtcNow());
         if (round.IsHolding)
             _holds.TrySetResult(true);
         foreach (var shard in round.Admitted)

@@ -145,10 +145,25 @@ public sealed class PlacementAdviceSpecs
         Assert.True(IsExplained(ProblemCode.Starting, 'd'));
         Assert.False(IsExplained(ProblemCode.Starting, 'b'));
         Assert.False(IsExplained(ProblemCode.NodeStopped, 'd'));
+        Assert.True(IsExplained(ProblemCode.MemberSilent, 'd'));
+        set.Replicas('a', replica => replica with { Lead = replica.Lead! with { Silent = [Id('d')] } });
         Assert.False(IsExplained(ProblemCode.MemberSilent, 'd'));
 
         bool IsExplained(ProblemCode code, char host) =>
             ExplainedProblems.Includes(set.View, set.View.Shards[0], moving, new(code, Id(host), ""));
+    }
+
+    [Fact]
+    public void A_host_remembers_the_latest_moves()
+    {
+        var moves = new RecentMoves();
+        foreach (var round in Enumerable.Range(0, 100))
+            moves.Update(new SetSketch("abcd", round % 4 < 2 ? "abc" : "abd").View, At(round));
+
+        Assert.Equal(RecentMoves.Most, moves.All.Count);
+        Assert.Equal((Id('c'), Id('d'), At(98)), (moves.All[0].From[0], moves.All[0].To[0], moves.All[0].At));
+
+        static DateTimeOffset At(int round) => DateTimeOffset.UnixEpoch.AddSeconds(round);
     }
 
     private static PlacementProblems ProblemsOf(SetSketch set) => new(set.View, PlacementPlan.Of(set.View), null);
