@@ -12,7 +12,7 @@ namespace Raft.Specs;
 internal static class Program
 {
     /// <summary>All commands that the script <c>raft</c> does not pass to Raft.Host or handle itself.</summary>
-    public static Verb[] Verbs() => [TestVerb.Create(), TraceVerb.Create(), .. Program.Verbs()];
+    public static Verb[] Verbs() => [TestVerb.Create(), TraceVerb.Create(), .. Tools.Program.Verbs()];
 
     // The first cases are no commands for people: they are the child processes that specs start.
     private static async Task<int> Main(string[] args) => args switch
