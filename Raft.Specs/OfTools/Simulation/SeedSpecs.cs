@@ -24,7 +24,7 @@ public class SeedSpecs
     private static byte[] TraceOfAnotherProcess(int seed)
     {
         var start = new ProcessStartInfo(
-            "dotnet", [typeof(Program).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
+            "dotnet", [typeof(Tools.Program).Assembly.Location, "simulate", "--seed", $"{seed}", "--trace"])
         {
             RedirectStandardOutput = true,
         };

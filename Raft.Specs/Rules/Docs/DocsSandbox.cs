@@ -36,7 +36,7 @@ internal sealed partial class DocsSandbox : IAsyncDisposable
             case ${1:-help} in
                 help) [ $# -eq 0 ] || shift; set -- "$@" --help ;;
                 demo) shift; set -- demo --port-offset {{_offset}} "$@" ;;
-                simulate | chaos | check-history) exec dotnet '{{typeof(Program).Assembly.Location}}' "$@" ;;
+                simulate | chaos | check-history) exec dotnet '{{typeof(Tools.Program).Assembly.Location}}' "$@" ;;
             esac
             exec {{TestedProgram.Quoted}} "$@"
 

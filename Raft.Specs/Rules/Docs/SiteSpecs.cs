@@ -47,7 +47,7 @@ public sealed class SiteSpecs
     [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task The_site_builds_with_its_search_and_without_the_types_of_the_program()
     {
-        await PackedBuild.Dotnet(Repository.Root, typeof(Program).Assembly.Location, "docs");
+        await PackedBuild.Dotnet(Repository.Root, typeof(Tools.Program).Assembly.Location, "docs");
 
         var site = Path.Combine(Repository.Root, "artifacts", "site");
         Assert.Contains("api/Raft.Actors.RaftGroup.html", await File.ReadAllTextAsync($"{site}/index.json"));
