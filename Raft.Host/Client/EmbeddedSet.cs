@@ -56,19 +56,20 @@ internal sealed record EmbeddedSet(SetBody Body, IReadOnlyList<Uri> Roots)
         ClusterClient client, Action<int> progress, CancellationToken cancel)
     {
         List<ShardBody> all = [];
+        SetStatusBody? latest = null;
         foreach (var some in Shards.Chunk(SetsApi.AskedAtOnce))
         {
             var (shards, last) = await Collect(
                 some, (root, range) => client.Ask(root, HttpMethod.Get, $"/sets/{Name}/v1/status{range}", cancel),
-                answer => answer.Ok ? answer.Read(SetJson.Bodies.SetStatusBody).Items : null, shard => shard.Name,
-                shard => shard.Leader is not null, ShardStatus.Better);
+                answer => answer.Ok ? (latest = answer.Read(SetJson.Bodies.SetStatusBody)).Items : null,
+                shard => shard.Name, shard => shard.Leader is not null, ShardStatus.Better);
             if (shards is null)
                 return (null, last);
             all.AddRange(shards);
             progress(all.Count);
         }
 
-        return (SetSummary.Of(Body, all, await Placement(client, cancel)), null);
+        return (SetSummary.Of(Body, all, await Placement(client, cancel)) with { NotReady = latest?.NotReady }, null);
     }
 
     /// <summary>What placement does, according to the first host that says so; null if the set is not placed.</summary>

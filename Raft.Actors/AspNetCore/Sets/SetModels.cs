@@ -100,6 +100,9 @@ internal sealed record SetStatusBody(
 
     /// <summary>Absent unless the set is placed.</summary>
     public PlacementBody? Placement { get; init; }
+
+    /// <summary>Names the answering host and the codes of its problems, if its check <c>ready</c> fails.</summary>
+    public string? NotReady { get; init; }
 }
 
 /// <summary>A member for the shards of a set.</summary>

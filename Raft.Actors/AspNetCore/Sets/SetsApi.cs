@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
@@ -62,8 +63,15 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
             all.AddRange(await Task.WhenAll(some.Select(
                 one => ShardStatus.Of(one.Group, groups.Find(one.Group), isAdmin, context.RequestAborted))));
         await context.Response.WriteAsJsonAsync(
-            SetSummary.Of(set, all, Described) with { IsAdmin = isAdmin }, SetJson.Bodies.SetStatusBody);
+            SetSummary.Of(set, all, Described) with { IsAdmin = isAdmin, NotReady = WhyNotReady() },
+            SetJson.Bodies.SetStatusBody);
     }
+
+    private string? WhyNotReady() =>
+        Shards.Select(one => groups.Find(one.Group)?.Facts(asShard: true)).OfType<HealthFacts>().ToList()
+            is [var any, ..] all && HostHealth.Of(HealthProbe.Ready, all) is { Status: HealthStatus.Unhealthy } verdict
+            ? $"{any.Node} is not ready: {string.Join(", ", (string[])verdict.Data["problems"])}"
+            : null;
 
     private async Task Placement(HttpContext context)
     {

@@ -76,7 +76,7 @@ internal static class SetLines
                 one.Code, one.Severity, one.Member is null ? one.Shards : $"{one.Member} in {one.Shards}", one.Message,
                 one.Remedy, one.Command),
             nodes, access))
-        .Append(status.Summary);
+        .Append(status.NotReady).OfType<string>().Append(status.Summary);
 
     private static string[] Cells(HostBody host) =>
     [

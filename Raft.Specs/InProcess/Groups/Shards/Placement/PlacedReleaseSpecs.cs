@@ -6,6 +6,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Typed;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.Groups.Shards.Placement;
 
@@ -165,13 +166,15 @@ public sealed class PlacedReleaseSpecs
         await Wait.Until("the unused shard works", () => Shards(2)[1].Link.Serving.IsReady);
 
         Assert.Equal(HealthStatus.Unhealthy, (await NodeChecks.Of(HealthProbe.Ready, Shards(2))).Status);
+        var status = await CliRun.RunPatiently("status", "--nodes", hosts.Shop.Root(2), "--token", "admin");
+        Assert.Contains("n2 is not ready: node-stopped", status.Error);
         await Task.WhenAll(Shards(0)[0].Stop(), Shards(1)[0].Stop());
         await Becomes(2, HealthStatus.Degraded);
 
         List<RaftGroup> Shards(int host) => RaftGroups.Get(hosts.SystemOf(host)).SetOf("bank")!.Shards;
 
-        Task Becomes(int host, HealthStatus status) => Wait.For(
-            $"n{host} is {status}", () => NodeChecks.Of(HealthProbe.Ready, Shards(host)), one => one.Status == status);
+        Task Becomes(int host, HealthStatus wanted) => Wait.For(
+            $"n{host} is {wanted}", () => NodeChecks.Of(HealthProbe.Ready, Shards(host)), one => one.Status == wanted);
     }
 
     private sealed class OtherState() : RaftMachine<string>("");
