@@ -50,7 +50,7 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     }
 
     /// <summary>How much the state may still grow in memory.</summary>
-    public long Room => Account.Room(MemoryShare.State, Debouncer);
+    public long Room => Account.Room(MemoryShare.State, Lasting);
 
     /// <summary>
     /// Whether commands that grow the state must be refused. This is never true for a state machine that reports no
@@ -82,7 +82,7 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     public bool HasTooMuchPendingWork =>
         Account.Tolerated > 0 && Account.Plan.Held(MemoryShare.State) > Account.Plan.LimitOf(MemoryShare.State);
 
-    private long Debouncer => _machine.Fixed + node.Applier.SessionBytes;
+    private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
 
     /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
     public string Describe(string what, MemoryShare share) =>
@@ -133,7 +133,7 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
         Account[MemoryShare.Movable] = _machine.Movable;
         Account[MemoryShare.History] = _machine.History;
         Account[MemoryShare.Leases] = _machine.Leases;
-        Account[MemoryShare.State] = Debouncer + _machine.Movable + _machine.History + _machine.Leases;
+        Account[MemoryShare.State] = Lasting + _machine.Movable + _machine.History + _machine.Leases;
     }
 
     private bool IsExceeded(MemoryShare share) => Account.Plan.Used(share) > Account.Plan.LimitOf(share) / 16 * 17;

@@ -102,7 +102,7 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
         (account.Total - ending + size - share.Size <= most + (size <= smallBytes ? most / 8 : 0)
             // An estimate is a worst case that rarely comes true, so it may exceed the budget if it is the only one.
             // Further estimates then wait until it has ended.
-            || (use == MemoryUse.Estimate && account[use] == ending && account.Debouncer <= most / 4 * 3))
+            || (use == MemoryUse.Estimate && account[use] == ending && account.Lasting <= most / 4 * 3))
         && use switch
         {
             MemoryUse.Estimate => size <= smallBytes || !_draining.Contains(account),
@@ -111,8 +111,8 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
             _ => true,
         };
 
-    private bool IsBelow(Share share, int eighths, long growth) => _all.Debouncer + growth <= budget / 8 * eighths
-        && AccountOf(share).Debouncer + growth <= share.MostOfOne / 8 * eighths;
+    private bool IsBelow(Share share, int eighths, long growth) => _all.Lasting + growth <= budget / 8 * eighths
+        && AccountOf(share).Lasting + growth <= share.MostOfOne / 8 * eighths;
 
     private void Set(Share share, long size, MemoryUse use)
     {
@@ -298,7 +298,7 @@ internal sealed class MemoryBudget(long budget, long least = 0, long smallBytes 
 
         public long Total { get; private set; }
 
-        public long Debouncer => Total - this[MemoryUse.Estimate];
+        public long Lasting => Total - this[MemoryUse.Estimate];
 
         public long this[MemoryUse use] => _byUse[(int)use];
 

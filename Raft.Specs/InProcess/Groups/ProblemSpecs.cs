@@ -11,7 +11,6 @@ using Raft.Host.Api;
 using Raft.Host.Cli;
 using Raft.Host.Client;
 using Raft.Host.Http;
-using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
 
 namespace Raft.Specs.InProcess.Groups;

@@ -1,4 +1,3 @@
-using Raft.Actors;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 

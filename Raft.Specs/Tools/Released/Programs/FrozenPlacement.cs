@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
-using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
-using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Specs.Tools.Fixtures;
 
