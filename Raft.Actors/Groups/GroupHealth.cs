@@ -45,7 +45,8 @@ internal static class GroupHealth
     {
         var (link, isElsewhere) = (group.Link, asShard && group.Own.State == ReplicaState.Elsewhere);
         var problems = isElsewhere ? group.ProblemsElsewhere() : group.Problems();
-        var isServed = group.Own.Location?.IsServed ?? problems.All(one => one.Code != ProblemCode.ShardMissing);
+        var isServed = group.Own.Location?.IsServed
+            ?? (isElsewhere && problems.All(one => one.Code != ProblemCode.ShardMissing));
         return new(
             group.Settings.Node, problems, ShowsDetails: true, asShard ? group.Name : null, link.Role.Now?.Leader,
             link.Serving, group.Own.StopCause, link.Health.HasCaughtUp ? null : link.Health.Age, isElsewhere,

@@ -157,6 +157,9 @@ internal enum ReplicaTraits
 
     /// <summary>It has stopped, and its release may be the cause: see <see cref="StopCauses.BlamesRelease"/>.</summary>
     Failed = 1 << 11,
+
+    /// <summary>It runs, and has not applied its log since its start.</summary>
+    NotReplayed = 1 << 12,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

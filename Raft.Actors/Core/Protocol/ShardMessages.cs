@@ -74,8 +74,8 @@ internal sealed record ShardReport(string Problem, ClusterConfiguration Members,
     /// <summary>The kind of the problem.</summary>
     public ShardRefusal Refusal { get; init; }
 
-    /// <summary>Whether its node has stopped. False before 0.7.0.</summary>
-    internal bool HasStopped { get; init; }
+    /// <summary>Whether its node has stopped, or has not replayed its log. Neither before 0.7.0.</summary>
+    internal ReplicaTraits Traits { get; init; }
 
     /// <summary>The term of the last entry in its log.</summary>
     public long LastTerm { get; init; }

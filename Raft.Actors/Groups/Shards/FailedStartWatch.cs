@@ -36,23 +36,20 @@ internal sealed class FailedStartWatch(ShardSet set) : UntypedActor, IWithTimers
         if (await GuestWatch.ServingStatus(shard).ConfigureAwait(false) is { } served)
             shard.Link.Health.HasCaughtUp = !served.Configuration.IsVoter(self);
         else if ((shard.Link.Members ?? shard.Link.Recovered?.Members) is { } members)
-        {
-            var stopped = await Task.WhenAll(members.Voters.Select(
-                voter => voter == self ? Task.FromResult(true) : HasStopped(shard, members.Members[voter])))
-                .ConfigureAwait(false);
-            shard.Link.Health.HasCaughtUp =
-                shard.Own.StopCause.HasFailedEverywhere(stopped.Count(has => has), stopped.Length);
-        }
+            shard.Link.Health.HasCaughtUp = shard.Own.StopCause.HasFailedEverywhere(await Task
+                .WhenAll(members.Voters.Select(voter => TraitsOf(shard, members.Members[voter])))
+                .ConfigureAwait(false));
     }
 
-    private static async Task<bool> HasStopped(RaftGroup shard, Member voter)
+    private static async Task<ReplicaTraits> TraitsOf(RaftGroup shard, Member voter)
     {
+        if (voter.Node == shard.Settings.Node)
+            return ReplicaTraits.Stopped;
         var check = new ReplicaRequest(shard.Settings.ClusterId, shard.Name, voter.Node, ShardStep.Check, 0)
         {
             BackupLevel = ReplicaRequest.NoBackup,
         };
-        return await new ReplicaRequests(shard).Send(voter, check, Interval).ConfigureAwait(false)
-            is { HasStopped: true };
+        return (await new ReplicaRequests(shard).Send(voter, check, Interval).ConfigureAwait(false))?.Traits ?? default;
     }
 
     private sealed record Due : INoSerializationVerificationNeeded;

@@ -29,7 +29,8 @@ internal static class HostHealth
                       let verdict = OfNode(probe, node)
                       where verdict.Status != Healthy
                       let failsHost = (verdict.Status == Unhealthy && FailsHost(probe, node))
-                          || (probe == HealthProbe.Ready && node.Problems.Any(one => one.Code.HaltsRollout()))
+                          || (probe == HealthProbe.Ready
+                              && node.Problems.Any(one => one.Member == node.Node && one.Code.HaltsRollout()))
                       orderby !failsHost, verdict.Status
                       select (Node: node, verdict.Status, verdict.Why, FailsHost: failsHost)).ToList();
         var status = unwell.Count == 0 ? Healthy

@@ -31,12 +31,17 @@ internal static class StopCauses
 
     /// <summary>
     /// Whether a shard has failed as a whole, so that halting a rollout would save nothing, and would keep out the
-    /// cure. An entry that no release can apply stops one leader after the other, and the last voters never learn of
-    /// its commit, so there a majority is enough. For any other cause, a single voter proves nothing.
+    /// cure. An entry stops one leader after the other, and the last voters run on, because they never learn of its
+    /// commit. So a majority must have stopped. Unless the entry is new, no other voter may have shown that its release
+    /// can read the data, and a single voter proves nothing.
     /// </summary>
     /// <param name="own">Why this host's voter has stopped.</param>
-    /// <param name="stopped">The voters that are known to have stopped, with this one. A silent one is not.</param>
-    /// <param name="voters">All voters.</param>
-    public static bool HasFailedEverywhere(this StopCause? own, int stopped, int voters) =>
-        own == StopCause.NewEntry ? 2 * stopped > voters : own is not null && voters > 1 && stopped == voters;
+    /// <param name="voters">What each voter reports, including this one. A silent one has no traits.</param>
+    public static bool HasFailedEverywhere(this StopCause? own, IReadOnlyList<ReplicaTraits> voters) =>
+        own.BlamesRelease() && HaveMostStopped(voters) && (own == StopCause.NewEntry
+            || (voters.Count > 1
+                && voters.All(one => (one & (ReplicaTraits.Stopped | ReplicaTraits.NotReplayed)) != 0)));
+
+    public static bool HaveMostStopped(IReadOnlyList<ReplicaTraits> voters) =>
+        2 * voters.Count(one => one.HasFlag(ReplicaTraits.Stopped)) > voters.Count;
 }

@@ -61,7 +61,7 @@ internal static class ShardCodec
         to.Number(7, (int)report.Refusal);
         LogCodec.Write(to, 8, report.Current);
         to.Number(15, report.History);
-        to.Number(60, report.HasStopped ? 1 : 0);
+        to.Number(60, (int)report.Traits);
     }
 
     private static ShardReport ReadReport(WireReader from)
@@ -69,7 +69,7 @@ internal static class ShardCodec
         var (problem, members, lastIndex, folder) = ("", ClusterConfiguration.Empty, 0L, "");
         var (hosts, current) = (ClusterConfiguration.Empty, ClusterConfiguration.Empty);
         var (lastTerm, refusal) = (0L, ShardRefusal.Other);
-        var (history, hasStopped) = (0L, false);
+        var (history, traits) = (0L, ReplicaTraits.None);
         while (from.Next())
         {
             switch (from.Field)
@@ -83,7 +83,7 @@ internal static class ShardCodec
                 case 7: refusal = (ShardRefusal)from.SmallNumber(); break;
                 case 8: current = LogCodec.ReadConfiguration(from.Message()); break;
                 case 15: history = from.Number(); break;
-                case 60: hasStopped = from.Flag(); break;
+                case 60: traits = (ReplicaTraits)from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
@@ -95,7 +95,7 @@ internal static class ShardCodec
             Refusal = refusal,
             Current = current,
             History = history,
-            HasStopped = hasStopped,
+            Traits = traits,
         };
     }
 }

@@ -99,6 +99,8 @@ internal sealed class PlacementHost(
             .Select(one => one.Index), now, settings.ReportLife);
         var notRebuilt = set.IsFounded ? _gate.Awaited(set, own) : [];
         var held = Own(set, own, NodeStage.Waiting).Where(one => IsHeld(set, one, own)).Select(Index).ToList();
+        var excused = held.Concat(_gate.FailedEverywhere(set, own)).ToHashSet();
+        var unproven = _gate.FailedOnlyHere(set, own);
         var summary = problems.Summary();
         _record.AwaitsRebuild = _gate.AwaitsRebuild;
         return new(set, plan, Complete(report, set))
@@ -111,7 +113,7 @@ internal sealed class PlacementHost(
             State = problems.State(),
             Admitted = [.. Own(set, own, NodeStage.Waiting).Where(one => MayStart(set, one, own, now)).Select(Index)],
             IsHolding = held.Count > 0,
-            Excused = held.Concat(_gate.FailedEverywhere(set, own)).ToHashSet(),
+            Excused = excused,
             Outdated = [.. Own(set, own, NodeStage.Waiting, NodeStage.Running).Where(IsOutdated).Select(Index)],
             Released = Released(set, own, mayChange, now),
             Steps = [.. founded, .. plan.Steps.Where(IsOwnToGive)],
@@ -123,7 +125,7 @@ internal sealed class PlacementHost(
         [
             .. problems.Of(one, locations[one.Index].IsElsewhere, down.Contains(one.Index)),
             .. problems.OfOwnHost(
-                one, own.Replicas[one.Index], locations[one.Index].IsElsewhere,
+                one, own.Replicas[one.Index], locations[one.Index].IsElsewhere, unproven.Contains(one.Index),
                 notRebuilt.Contains(one.Index) ? summary : null),
         ];
     }

@@ -40,12 +40,21 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     ];
 
     /// <summary>Why a rollout must halt at this host. It has the summary if the host waits for this shard.</summary>
-    public IEnumerable<Symptom> OfOwnHost(ShardView shard, OwnReplica own, bool isElsewhere, string? summary)
+    public IEnumerable<Symptom> OfOwnHost(
+        ShardView shard, OwnReplica own, bool isElsewhere, bool hasFailedOnlyHere, string? summary)
     {
         if (isElsewhere ? set.LacksClass(set.Self, shard) : own.Stop == StopCause.WrongRelease)
             yield return new(
                 ProblemCode.WrongRelease, set.Self.Node,
                 "The host's release cannot run the shard, because it is too old or has deleted the shard's class.");
+        else if (hasFailedOnlyHere)
+            yield return new(
+                ProblemCode.WrongRelease, set.Self.Node,
+                "The shard has failed at the start of this host, although it works on others.")
+            {
+                Advice = "If the host has a new release, roll it back. Otherwise remove the cause in its log, and "
+                    + "restart it.",
+            };
         if (summary is not null)
             yield return new(
                 ProblemCode.AwaitsRebuild, set.Self.Node,

@@ -54,7 +54,9 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         var serving = shard.Set!.Shards.Where(one => one.Link.Serving.IsReady && !one.Stopped.IsCompleted);
         return new ShardReport("", members, last)
         {
-            HasStopped = IsStopped,
+            Traits = IsStopped ? ReplicaTraits.Stopped
+                : shard.Link.Serving.Has(Blockers.NotReplayed) ? ReplicaTraits.NotReplayed
+                : ReplicaTraits.None,
             LastTerm = shard.Link.LastTerm,
             History = shard.Link.History?.Id ?? shard.Link.Recovered?.History ?? 0,
             // An address from the log of a shard is more recent than one from the settings.

@@ -35,7 +35,7 @@ internal static class PlacementMutants
         new("faulty release: a host with a failed voter is ready", nameof(HostHealth),
             "needsEvidence && node.Stop.BlamesRelease()", "false"),
         new("faulty release: a shard that has failed everywhere keeps its hosts unready", nameof(StopCauses),
-            "2 * stopped > voters", "false"),
+            "&& HaveMostStopped(voters)", "&& false"),
         new("faulty release: a learner votes for what it has stored", nameof(MembershipChange),
             "applied >= progress.MustApply", "applied >= 0"),
         new("a minority downs the majority", nameof(DowningRule), "2 * certain <= all", "certain < 2"),

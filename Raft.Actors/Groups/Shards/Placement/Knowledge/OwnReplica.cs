@@ -37,6 +37,12 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
     /// <summary>Why it has stopped, or null.</summary>
     public StopCause? Stop { get; init; }
 
+    /// <summary>Whether it has stopped before it was ever ready in this process.</summary>
+    public bool WasStarting { get; init; }
+
+    /// <summary>Whether its facts are outdated: see <see cref="HealthFacts.IsHanging"/>.</summary>
+    public bool IsHanging { get; init; }
+
     /// <summary>The message of its failure, or an empty text.</summary>
     public string Failure { get; init; } = "";
 
@@ -67,8 +73,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
         var traits = If(isStarting, ReplicaTraits.Starting)
             | If(Stage is NodeStage.Stopped or NodeStage.Refused, ReplicaTraits.Stopped)
             | If(Stage == NodeStage.Stopped && Stop.BlamesRelease(), ReplicaTraits.Failed)
+            | If(status?.Serving.Has(Blockers.NotReplayed) == true, ReplicaTraits.NotReplayed)
             | If(LastIndex > 0, ReplicaTraits.HasData)
-            | If(status is { Leader: not null, IsCutOff: false }, ReplicaTraits.HasLeader)
+            | If(status is { Leader: not null, IsCutOff: false } && !IsHanging, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
             | If(status?.Serving.Has(Blockers.OtherDisk) == true, ReplicaTraits.OtherDisk)
             | If(hasChanged, ReplicaTraits.ChangedPast)

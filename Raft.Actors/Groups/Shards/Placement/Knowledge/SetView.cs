@@ -69,10 +69,6 @@ internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictiona
     /// <summary>Whether a later history has replaced that of a replica.</summary>
     public bool IsOutdated(ReplicaReport replica) => !IsCurrent(replica) && replica.Start < Entry!.Rank;
 
-    /// <summary>The number of its voters whose hosts report that they have stopped.</summary>
-    public int StoppedVoters =>
-        Members.Voters.Count(voter => Replicas.GetValueOrDefault(voter)?.Has(ReplicaTraits.Stopped) == true);
-
     public bool HasFailedOn(NodeId host) => Replicas.GetValueOrDefault(host)?.Has(ReplicaTraits.Failed) == true;
 
     /// <summary>Whether a host reports a node of the present history that has a role.</summary>
@@ -156,6 +152,13 @@ internal sealed class SetView
         bool DependsOnOneZone(ShardView shard) => shard.NextVoters.CountBy(voter => this[voter].Entry.Zone)
             .Any(zone => zone.Key.Length > 0 && 2 * zone.Value > shard.NextVoters.Count);
     }
+
+    /// <summary>What each voter of a shard reports. One whose host is gone counts as stopped.</summary>
+    public List<ReplicaTraits> TraitsOfVoters(ShardView shard) =>
+    [
+        .. shard.Members.Voters.Select(voter =>
+            this[voter].IsGone ? ReplicaTraits.Stopped : shard.Replicas.GetValueOrDefault(voter)?.Traits ?? default),
+    ];
 
     /// <summary>The shards of which a host is a member.</summary>
     public IEnumerable<ShardView> HeldBy(NodeId host) => Shards.Where(shard => shard.Members.IsMember(host));

@@ -13,7 +13,7 @@ namespace Raft.Actors.Placement;
 /// <param name="awaitsRebuild">The stored <see cref="AwaitsRebuild"/>.</param>
 internal sealed class StartGate(int shards, bool awaitsRebuild = false)
 {
-    private readonly HashSet<int> _awaited = [], _passed = [], _received = [], _failed = [];
+    private readonly HashSet<int> _awaited = [], _passed = [], _received = [], _failed = [], _unproven = [];
     private bool? _wasEmpty = awaitsRebuild ? true : null;
 
     /// <inheritdoc cref="PlacementStored.AwaitsRebuild"/>
@@ -42,9 +42,9 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
             if (own.Replicas[shard.Index].IsBlank)
                 _received.Add(shard.Index);
             // The shard becomes whole on other hosts, and the next empty one would lose another copy.
-            if (_received.Contains(shard.Index) && shard.HasFailedOn(set.Settings.Node) && !NeedsCure(shard))
+            if (_received.Contains(shard.Index) && shard.HasFailedOn(set.Settings.Node) && !NeedsCure(set, shard))
                 continue;
-            if (_awaited.Contains(shard.Index) ? IsWhole(set, shard) || NeedsCure(shard)
+            if (_awaited.Contains(shard.Index) ? IsWhole(set, shard) || NeedsCure(set, shard)
                 : OwesNothing(set.Settings.Node, shard))
                 _passed.Add(shard.Index);
         }
@@ -60,15 +60,36 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
         _failed.UnionWith(
             from shard in set.Shards
             let cause = own.Replicas[shard.Index].Stop
-            where cause.BlamesRelease() && cause.HasFailedEverywhere(shard.StoppedVoters, shard.Members.Voters.Count)
+            where cause is not null && cause.HasFailedEverywhere(set.TraitsOfVoters(shard))
             select shard.Index);
         return _failed;
     }
 
+    /// <summary>
+    /// The shards whose voters have failed here at the start, while other hosts serve them. Taking such a replica away
+    /// proves nothing about the release, so its shard stays in the list until the failed copy is gone, and the shard is
+    /// whole again.
+    /// </summary>
+    public IReadOnlySet<int> FailedOnlyHere(SetView set, HostFacts own)
+    {
+        var self = set.Settings.Node;
+        foreach (var shard in set.Shards)
+        {
+            var replica = own.Replicas[shard.Index];
+            if (_failed.Contains(shard.Index)
+                || (_unproven.Contains(shard.Index) && !replica.Stop.BlamesRelease() && IsWhole(set, shard)))
+                _unproven.Remove(shard.Index);
+            else if (replica.WasStarting && replica.Stop.BlamesRelease() && shard.Leader is not null
+                && shard.Members.IsVoter(self))
+                _unproven.Add(shard.Index);
+        }
+
+        return _unproven;
+    }
+
     /// <summary>Whether a shard has lost no copy, but most have stopped. Only another release can help it.</summary>
-    private static bool NeedsCure(ShardView shard) => 2 * shard.StoppedVoters > shard.Members.Voters.Count
-        && shard.Members.Voters.All(voter =>
-            shard.Replicas.GetValueOrDefault(voter)?.Has(ReplicaTraits.HasData) == true);
+    private static bool NeedsCure(SetView set, ShardView shard) => set.TraitsOfVoters(shard) is var voters
+        && StopCauses.HaveMostStopped(voters) && voters.TrueForAll(one => one.HasFlag(ReplicaTraits.HasData));
 
     private static bool Lacks(NodeId self, ShardView shard, OwnReplica own) => IsReplaced(self, shard, own)
         || (shard.NextVoters.Contains(self) && (own.LastIndex == 0 || !shard.Members.IsVoter(self)));

@@ -55,10 +55,11 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         // A replica that arrives later must not make its host unready while it catches up.
         if (known.IsBlank)
             link.Health.HasCaughtUp = true;
-        return stage == NodeStage.Running ? known
+        return stage == NodeStage.Running ? known with { IsHanging = link.Health.IsHanging(group.Settings) }
             : new(stage, known.Members, known.LastIndex, known.History)
             {
                 Stop = group.Own.StopCause,
+                WasStarting = !link.Health.HasCaughtUp,
                 Failure = group.Stopped.Exception?.InnerException?.Message ?? "",
             };
     }

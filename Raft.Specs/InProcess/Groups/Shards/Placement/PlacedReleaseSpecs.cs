@@ -167,7 +167,7 @@ public sealed class PlacedReleaseSpecs
 
         Assert.Equal(HealthStatus.Unhealthy, (await NodeChecks.Of(HealthProbe.Ready, Shards(2))).Status);
         var status = await CliRun.RunPatiently("status", "--nodes", hosts.Shop.Root(2), "--token", "admin");
-        Assert.Contains("n2 is not ready: node-stopped", status.Error);
+        Assert.Matches("n2 is not ready: .*node-stopped", status.Error);
         await Task.WhenAll(Shards(0)[0].Stop(), Shards(1)[0].Stop());
         await Becomes(2, HealthStatus.Degraded);
 

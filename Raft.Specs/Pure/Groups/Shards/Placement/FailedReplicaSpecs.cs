@@ -68,5 +68,33 @@ public sealed class FailedReplicaSpecs
         Assert.Empty(new StartGate(1).Awaited(set.Replicas('c', _ => Failed).View, Own(Blank)));
     }
 
+    [Fact]
+    public void A_last_voter_that_has_not_replayed_or_is_gone_does_not_keep_the_others_unready()
+    {
+        var own = Own(Blank with { Stop = StopCause.Failure });
+        var set = new SetSketch("abc", "abc").Replicas('a', _ => Failed).Replicas('b', _ => Failed);
+
+        set.Replicas('c', last => last with { Traits = ReplicaTraits.NotReplayed });
+        Assert.Equal([0], new StartGate(1).FailedEverywhere(set.View, own));
+        set.Host('c', host => host with { Report = null });
+        Assert.Empty(new StartGate(1).FailedEverywhere(set.View, own));
+        Assert.Equal([0], new StartGate(1).FailedEverywhere(set.Remove('c').View, own));
+    }
+
+    [Fact]
+    public void Taking_a_failed_voter_away_lets_no_rollout_go_on_before_its_copy_is_gone_and_its_shard_is_whole()
+    {
+        var (gate, failed) = (new StartGate(1), Blank with { Stop = StopCause.Failure, WasStarting = true });
+        Assert.False(Halts("bcd", failed));     // a copy that was left over before the start
+
+        Assert.True(Halts("bca", failed));
+        Assert.True(Halts("bcd", failed));
+        Assert.True(Halts("bc", Blank));
+        Assert.False(Halts("bcd", Blank));
+
+        bool Halts(string voters, OwnReplica own) =>
+            gate.FailedOnlyHere(new SetSketch("abcd", voters).View, Own(own)).Count > 0;
+    }
+
     private static HostFacts Own(OwnReplica replica) => new([replica], [], default, null, 0, 0);
 }

@@ -87,6 +87,7 @@ internal sealed class PlacedReplica(PlacedWorld world, PlacedProcess host, int s
         _idle = new(NodeStage.Stopped, ledger.Configuration, ledger.Log.LastIndex, ledger.History?.Id ?? 0)
         {
             Stop = server.Node.StopCause,
+            WasStarting = !server.HasBeenReady && _bootedAt is not null,
         };
     }
 
