@@ -84,6 +84,9 @@ internal sealed class JsonFormat
     /// <summary>Whether it has only <see cref="StorableTypes"/>.</summary>
     public bool IsClosed { get; }
 
+    /// <summary>The options of its writers.</summary>
+    public JsonWriterOptions Writing => _writing;
+
     /// <summary>Whether this thread writes a new request. Stored data can have a null anywhere.</summary>
     public static bool RefusesNull => _refusesNull;
 
@@ -140,6 +143,9 @@ internal sealed class JsonFormat
             yield return "A ReferenceHandler does not keep the identity of objects in dictionaries and sets, so a "
                 + "state that needs this never replaces the log. Store each object once, and refer to it by its key";
     }
+
+    /// <summary>How a type is written and read.</summary>
+    public JsonTypeInfo ContractOf(Type type) => Known(type).Contract;
 
     /// <summary>The stored members of a type; none if it is a collection, or if a converter writes it.</summary>
     public IList<JsonPropertyInfo> MembersOf(Type type) => _options.GetTypeInfo(type).Properties;

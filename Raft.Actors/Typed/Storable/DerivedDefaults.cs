@@ -33,11 +33,12 @@ internal static class DerivedDefaults
             + "it is null";
 
     // A finished contract creates its objects without the constructor, and no longer knows its members' parameters.
-    private static bool IsParameter(JsonTypeInfo contract, JsonPropertyInfo member) =>
+    public static bool IsParameter(JsonTypeInfo contract, JsonPropertyInfo member) =>
         member.AttributeProvider is MemberInfo own && JsonContracts.ConstructorOf(contract)?.GetParameters()
             .Any(parameter => own.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)) == true;
 
-    private static ParameterInfo? SourceOf(JsonTypeInfo contract, JsonPropertyInfo member)
+    /// <summary>The parameter on which the initial value of a member depends, or null.</summary>
+    public static ParameterInfo? SourceOf(JsonTypeInfo contract, JsonPropertyInfo member)
     {
         if (JsonContracts.Sample(contract, JsonContracts.DefaultOf) is not { } usual)
             return null;

@@ -27,12 +27,14 @@ internal sealed class FieldContracts : JsonConverterFactory
         var defaults = new List<(FieldInfo Field, object? Value)>();
         foreach (var member in contract.Properties.ToList())
         {
-            if (StoredRecord.Of(contract.Type).Find(member)?.Field is not { } field || contract.Type.IsAbstract)
+            if (StoredRecord.Of(contract.Type).Find(member) is not { Field: var field } stored
+                || contract.Type.IsAbstract)
             {
                 contract.Properties.Remove(member);
                 continue;
             }
 
+            member.Name = stored.Mark<RaftRenamedAttribute>()?.StoredName ?? member.Name;
             (member.Get, member.Set) = (field.GetValue, field.SetValue);
             if (JsonContracts.IsOnlyStoredIfSet(member))
                 continue;

@@ -96,6 +96,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
             throw Refusal(path, $"{TypeNames.Show(items[0])} cannot be a key. {KeyOrder.Rule}");
         if (kind == typeof(RaftMap<,>) && IndexedMembers.ProblemOf(items[1]) is { } problem)
             throw Refusal(path, problem);
+        if (kind == typeof(RaftMap<,>) && !isReply && IndexedMembers.Of(items[1]).Any(index => index.IsUnique))
+            throw Refusal(path, $"{TypeNames.Show(items[1])} has a unique index, which only a table enforces");
         if (IsCollection(type) || (isReply && kind == typeof(IReadOnlyList<>)))
             Array.ForEach(items, item => Check(item, $"{path}[]"));
         else if (isReply && type.IsSZArray)

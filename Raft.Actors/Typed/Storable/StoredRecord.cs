@@ -10,7 +10,17 @@ namespace Raft.Actors.Machines;
 /// <param name="Field">The field that holds it.</param>
 /// <param name="Declared">The automatic property of the field, or else the field.</param>
 /// <param name="Problem">Why it cannot be stored, with the remedy; or null.</param>
-internal sealed record StoredMember(FieldInfo Field, MemberInfo Declared, string? Problem);
+internal sealed record StoredMember(FieldInfo Field, MemberInfo Declared, string? Problem)
+{
+    /// <summary>An attribute of the member, or of its parameter in a positional record; or null.</summary>
+    public T? Mark<T>()
+        where T : Attribute =>
+        Declared.GetCustomAttribute<T>()
+        ?? Declared.DeclaringType!.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => Declared.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
+            .SelectMany(parameter => parameter.GetCustomAttributes<T>()).FirstOrDefault();
+}
 
 /// <summary>
 /// The description of a record, a struct or a tuple: its data is its fields, and nothing else.

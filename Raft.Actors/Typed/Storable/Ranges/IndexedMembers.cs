@@ -1,6 +1,14 @@
+using System.Linq.Expressions;
 using System.Reflection;
 
 namespace Raft.Actors.Machines;
+
+/// <summary>An index that a record declares.</summary>
+internal sealed record DeclaredIndex(StoredMember[] Members, bool IsUnique)
+{
+    /// <summary>The names of its properties in the code, as <see cref="IndexedMembers.NameOf"/> gives them.</summary>
+    public string Name { get; } = string.Join(',', Members.Select(member => member.Declared.Name));
+}
 
 /// <summary>
 /// Finds the members with a <see cref="RaftIndexAttribute"/>. Only stored ones can have an index, because a user's
@@ -8,19 +16,37 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal static class IndexedMembers
 {
+    private const int MaxProperties = 4;
+
     private const BindingFlags Own =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>The marked members of a map's values.</summary>
+    /// <summary>The indexes of a record.</summary>
     /// <exception cref="NotSupportedException">One of them cannot have an index.</exception>
-    public static IEnumerable<StoredMember> Of(Type value) => ProblemOf(value) is { } problem
+    public static IEnumerable<DeclaredIndex> Of(Type value) => ProblemOf(value) is { } problem
         ? throw new NotSupportedException(problem)
-        : MarkedNames(value).Select(name => Find(value, name)!).Distinct();
+        : MarksOf(value).OrderByDescending(one => one.Mark.Unique)
+            .Select(one => new DeclaredIndex([.. NamesIn(one).Select(name => Find(value, name)!)], one.Mark.Unique))
+            .DistinctBy(index => index.Name);
+
+    /// <summary>The name of the index that some expressions select.</summary>
+    public static string NameOf(LambdaExpression[] properties) => string.Join(',', properties.Select(
+        one => one.Body is MemberExpression { Expression: ParameterExpression } read ? read.Member.Name : null));
+
+    /// <summary>How to declare the index that some expressions select.</summary>
+    public static string Missing(string owner, Type value, LambdaExpression[] properties) =>
+        $"The {owner} has no index for {string.Join<object>(", ", properties)}. " + (properties.Length == 1
+            ? $"Name one property of {TypeNames.Show(value)} itself, and mark it with [RaftIndex]"
+            : $"Name these properties, in this order, in a [RaftIndex] on {TypeNames.Show(value)}");
 
     /// <summary>Why a marked member cannot have an index, with the remedy; or null.</summary>
     public static string? ProblemOf(Type value)
     {
-        foreach (var name in MarkedNames(value))
+        if (MarksOf(value).Any(one => one.Mark.Properties.Count is var count
+                && (one.On is null ? count is 0 or > MaxProperties : count > 0)))
+            return $"A [RaftIndex] on {TypeNames.Show(value)} must name 1 to {MaxProperties} properties, and one on a "
+                + "property must name none";
+        foreach (var name in MarksOf(value).SelectMany(NamesIn))
         {
             var problem = Find(value, name) switch
             {
@@ -41,20 +67,26 @@ internal static class IndexedMembers
         .Where(member => member.Declared.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
         .MaxBy(member => member.Declared.Name == name);
 
-    private static IEnumerable<string> MarkedNames(Type? type)
+    private static IEnumerable<string> NamesIn((string? On, RaftIndexAttribute Mark) one) =>
+        one.On is null ? one.Mark.Properties : [one.On];
+
+    /// <summary>Each attribute with the name of its member, or with null if it is on the record.</summary>
+    private static IEnumerable<(string? On, RaftIndexAttribute Mark)> MarksOf(Type? type)
     {
         if (type is null || ValueComparer.IsOfDotNet(type))
             return [];
         var parameters = type.GetConstructors(Own).SelectMany(constructor => constructor.GetParameters());
         return
         [
-            .. MarkedNames(type.BaseType),
-            .. parameters.Where(IsMarked).Select(parameter => parameter.Name!),
-            .. type.GetProperties(Own).Where(IsMarked).Select(property => property.Name),
-            .. type.GetFields(Own).Where(IsMarked).Select(field => StorableTypes.MemberOf(field).Name),
+            .. MarksOf(type.BaseType),
+            .. On(null, type),
+            .. parameters.SelectMany(parameter => On(parameter.Name, parameter)),
+            .. type.GetProperties(Own).SelectMany(property => On(property.Name, property)),
+            .. type.GetFields(Own).SelectMany(field => On(StorableTypes.MemberOf(field).Name, field)),
         ];
-    }
 
-    private static bool IsMarked(ICustomAttributeProvider member) =>
-        member.IsDefined(typeof(RaftIndexAttribute), inherit: false);
+        static IEnumerable<(string?, RaftIndexAttribute)> On(string? name, ICustomAttributeProvider owner) => owner
+            .GetCustomAttributes(typeof(RaftIndexAttribute), inherit: false)
+            .Select(mark => (name, (RaftIndexAttribute)mark));
+    }
 }

@@ -5,11 +5,8 @@ namespace Raft.Actors.Machines;
 /// <summary>The items of a map, sorted by a property of their values and then by their keys. It is immutable.</summary>
 internal abstract class MapIndex<TKey, TValue>
 {
-    private static readonly Lazy<MapIndex<TKey, TValue>[]> Declared = new(() =>
-    [
-        .. IndexedMembers.Of(typeof(TValue)).Select(member => (MapIndex<TKey, TValue>)Activator.CreateInstance(
-            typeof(MapIndex<,,>).MakeGenericType(typeof(TKey), typeof(TValue), member.Field.FieldType), member)!),
-    ]);
+    private static readonly Lazy<MapIndex<TKey, TValue>[]> Declared =
+        new(() => [.. IndexedMembers.Of(typeof(TValue)).Select(Create)]);
 
     /// <summary>Builds the indexes that the type of the values declares.</summary>
     /// <exception cref="NotSupportedException">A marked member cannot have an index.</exception>
@@ -20,6 +17,18 @@ internal abstract class MapIndex<TKey, TValue>
     public abstract MapIndex<TKey, TValue> Replace(RaftItem<TKey, TValue>? before, RaftItem<TKey, TValue>? after);
 
     protected abstract MapIndex<TKey, TValue> Of(SortedTree<TKey, TValue> items);
+
+    /// <summary>A compound index is that of a tuple.</summary>
+    private static MapIndex<TKey, TValue> Create(DeclaredIndex index)
+    {
+        var value = Expression.Parameter(typeof(TValue));
+        Expression[] fields = [.. index.Members.Select(member => Expression.Field(value, member.Field))];
+        var read = fields is [var only] ? only
+            : Expression.Call(typeof(ValueTuple), nameof(ValueTuple.Create), [.. fields.Select(f => f.Type)], fields);
+        return (MapIndex<TKey, TValue>)Activator.CreateInstance(
+            typeof(MapIndex<,,>).MakeGenericType(typeof(TKey), typeof(TValue), read.Type), index,
+            Expression.Lambda(read, value).Compile())!;
+    }
 }
 
 /// <summary>An index of a property with a certain type. It has the values too, so a range needs no lookups.</summary>
@@ -31,18 +40,16 @@ internal sealed class MapIndex<TKey, TValue, TProperty> : MapIndex<TKey, TValue>
     private readonly SortedTree<(TProperty Property, TKey Key), TValue> _tree;
 
     /// <summary>Creates an empty index.</summary>
-    public MapIndex(StoredMember member)
+    public MapIndex(DeclaredIndex index, Func<TValue, TProperty> read)
     {
-        var value = Expression.Parameter(typeof(TValue));
-        var read = Expression.Lambda<Func<TValue, TProperty>>(Expression.Field(value, member.Field), value).Compile();
-        _definition = new Definition(member.Declared.Name, read, new(member));
+        _definition = new Definition(index.Name, read, new(index.Members));
         _tree = SortedTree<(TProperty, TKey), TValue>.Empty;
     }
 
     private MapIndex(Definition definition, SortedTree<(TProperty, TKey), TValue> tree) =>
         (_definition, _tree) = (definition, tree);
 
-    /// <summary>The name of the property in the code.</summary>
+    /// <summary>The names of its properties in the code.</summary>
     public string Name => _definition.Name;
 
     public RaftRange<TProperty, RaftItem<TKey, TValue>> Seek() =>

@@ -14,15 +14,15 @@ namespace Raft.Actors.Machines;
 /// also covers the shape of the key, the index and the direction, so a token fits no other order. Anyone can forge
 /// one, which only selects another start within the range. Tokens outlive upgrades, so the format never changes.
 /// </summary>
-/// <param name="index">The indexed member, or null for the order of the keys.</param>
-internal sealed class PageTokens<TPosition>(StoredMember? index)
+/// <param name="index">The indexed members, or none for the order of the keys.</param>
+internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
 {
-    public static readonly PageTokens<TPosition> OfKeys = new(null);
+    public static readonly PageTokens<TPosition> OfKeys = new([]);
 
     private const int ChecksumBytes = sizeof(uint);
 
     private readonly uint _order =
-        Crc32C.Of(Encoding.UTF8.GetBytes($"{(index is null ? "" : NameOf(index))}:{ShapeOf(typeof(TPosition))}"));
+        Crc32C.Of(Encoding.UTF8.GetBytes($"{string.Join(',', index.Select(NameOf))}:{ShapeOf(typeof(TPosition))}"));
 
     public string Write(TPosition position, bool isDescending)
     {
@@ -50,7 +50,8 @@ internal sealed class PageTokens<TPosition>(StoredMember? index)
 
     // A release may rename a type, and a property if it keeps the stored name.
     private static string NameOf(StoredMember member) =>
-        (member.Declared.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Declared.Name)
+        (member.Mark<RaftRenamedAttribute>()?.StoredName
+            ?? member.Declared.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Declared.Name)
         .ToUpperInvariant();
 
     private static string ShapeOf(Type type)

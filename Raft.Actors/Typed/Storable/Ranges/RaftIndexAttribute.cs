@@ -1,12 +1,32 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Marks a property of a record. Each <see cref="RaftMap{TKey, TValue}"/> with such values then keeps an index of it,
-/// for <c>map.Seek(loan =&gt; loan.Due)</c>. An item whose property is null is not in the index.
+/// Declares an index, which each table and each <see cref="RaftMap{TKey, TValue}"/> of such records keeps. Mark a
+/// property for <c>Seek(loan =&gt; loan.Due)</c>; an item whose property is null is not in that index. For a compound
+/// index, mark the record: <c>[RaftIndex(nameof(Stage), nameof(Due))]</c>. It has all items, with nulls first.
 /// </summary>
 /// <remarks>
-/// The property must be stored and not computed, and have a type that can be a key. An index exists only in memory, so
-/// any release can add or remove one.
+/// The properties must be stored and not computed, and have types that can be keys. Any release can add or remove an
+/// index.
 /// </remarks>
-[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Field)]
-public sealed class RaftIndexAttribute : Attribute;
+[AttributeUsage(
+    AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Class
+    | AttributeTargets.Struct, AllowMultiple = true)]
+public sealed class RaftIndexAttribute : Attribute
+{
+    /// <summary>Declares an index of the marked property.</summary>
+    public RaftIndexAttribute() => Properties = [];
+
+    /// <summary>Declares an index of the marked record.</summary>
+    /// <param name="properties">The names of one to four properties, by which it is sorted in turn.</param>
+    public RaftIndexAttribute(params string[] properties) => Properties = properties;
+
+    /// <summary>The names of the properties, if a record is marked.</summary>
+    public IReadOnlyList<string> Properties { get; }
+
+    /// <summary>
+    /// Whether a command fails if it gives two rows of a table the same values, within one shard. A row with a null in
+    /// one of the properties never collides. A <see cref="RaftMap{TKey, TValue}"/> does not support this.
+    /// </summary>
+    public bool Unique { get; init; }
+}

@@ -22,19 +22,20 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
     }
 
     /// <summary>Keeps the items at or above a bound.</summary>
-    public RaftRange<TKey, TItem> From(TKey bound) => Limit(bound, order => order < 0 ? -1 : 0);
+    public RaftRange<TKey, TItem> From(TKey bound) => Limit(BoundKind.From, bound, order => order < 0 ? -1 : 0);
 
     /// <summary>Keeps the items above a bound.</summary>
-    public RaftRange<TKey, TItem> After(TKey bound) => Limit(bound, order => order <= 0 ? -1 : 0);
+    public RaftRange<TKey, TItem> After(TKey bound) => Limit(BoundKind.After, bound, order => order <= 0 ? -1 : 0);
 
     /// <summary>Keeps the items at or below a bound.</summary>
-    public RaftRange<TKey, TItem> Through(TKey bound) => Limit(bound, order => order > 0 ? 1 : 0);
+    public RaftRange<TKey, TItem> Through(TKey bound) => Limit(BoundKind.Through, bound, order => order > 0 ? 1 : 0);
 
     /// <summary>Keeps the items below a bound.</summary>
-    public RaftRange<TKey, TItem> Before(TKey bound) => Limit(bound, order => order >= 0 ? 1 : 0);
+    public RaftRange<TKey, TItem> Before(TKey bound) => Limit(BoundKind.Before, bound, order => order >= 0 ? 1 : 0);
 
     /// <summary>Keeps the items with exactly this key or property. In an index, they are sorted by key.</summary>
-    public RaftRange<TKey, TItem> At(TKey value) => Match(ComparedWith(value), key => key);
+    public RaftRange<TKey, TItem> At(TKey value) =>
+        Match(new(BoundKind.At, value!, typeof(TKey)), ComparedWith(value), key => key);
 
     /// <summary>Returns the same items with the highest first. It does not change the meaning of any bound.</summary>
     public abstract RaftRange<TKey, TItem> Descending();
@@ -55,20 +56,22 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>Keeps the items whose keys have the same beginning. Further bounds apply to the rest.</summary>
+    /// <param name="bound">The beginning.</param>
     /// <param name="sideOf">Negative for a key before these items, 0 for theirs, and positive after them.</param>
     /// <param name="restOf">The part of a key by which these items are sorted.</param>
-    internal abstract RaftRange<TRest, TItem> Match<TRest>(Func<TKey, int> sideOf, Func<TKey, TRest> restOf);
+    internal abstract RaftRange<TRest, TItem> Match<TRest>(
+        RangeBound bound, Func<TKey, int> sideOf, Func<TKey, TRest> restOf);
 
     /// <summary>Keeps the items whose tuples have the same first part.</summary>
     internal RaftRange<TRest, TItem> MatchFirst<TFirst, TRest>(
         TFirst first, Func<TKey, TFirst> firstOf, Func<TKey, TRest> restOf)
     {
         var compare = ComparedWith(first);
-        return Match(key => compare(firstOf(key)), restOf);
+        return Match(new(BoundKind.Under, first!, typeof(TFirst)), key => compare(firstOf(key)), restOf);
     }
 
     /// <summary>Keeps the items on one side of a bound, which may move from one page to the next.</summary>
-    private protected abstract RaftRange<TKey, TItem> Limit(Func<TKey, int> sideOf);
+    private protected abstract RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf);
 
     private static Func<T, int> ComparedWith<T>(T bound)
     {
@@ -78,13 +81,13 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
         return key => order.Compare(key, bound);
     }
 
-    private RaftRange<TKey, TItem> Limit(TKey bound, Func<int, int> sideOf)
+    private RaftRange<TKey, TItem> Limit(BoundKind kind, TKey bound, Func<int, int> sideOf)
     {
         if (HasEnum)
             throw new NotSupportedException(
                 $"A {TypeNames.Show(typeof(TKey))} cannot limit a range, because enums are sorted by name and not by "
                 + "number. Select one value with At or Under, or store a number");
         var compare = ComparedWith(bound);
-        return Limit(key => key is null ? -1 : sideOf(compare(key)));
+        return Limit(new(kind, bound!, typeof(TKey)), key => key is null ? -1 : sideOf(compare(key)));
     }
 }

@@ -26,20 +26,35 @@ public static class RaftRanges
     /// <exception cref="ArgumentException">The expression is anything else.</exception>
     public static RaftRange<TProperty, RaftItem<TKey, TValue>> Seek<TKey, TValue, TProperty>(
         this RaftMap<TKey, TValue> map, Expression<Func<TValue, TProperty?>> property)
-        where TKey : notnull
-    {
-        var name = property.Body is MemberExpression { Expression: ParameterExpression } read ? read.Member.Name : null;
-        var index = map.Indexes.OfType<MapIndex<TKey, TValue, TProperty>>().FirstOrDefault(one => one.Name == name);
-        return index?.Seek() ?? throw new ArgumentException(
-            $"The map has no index for {property}. Name one property of {TypeNames.Show(typeof(TValue))} itself, and "
-            + "mark it with [RaftIndex]", nameof(property));
-    }
+        where TKey : notnull => SeekIndex<TKey, TValue, TProperty>(map, property);
+
+    /// <summary>Returns the items of a map as a range, sorted by a compound index and then by key.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    public static RaftRange<(T1, T2), RaftItem<TKey, TValue>> Seek<TKey, TValue, T1, T2>(
+        this RaftMap<TKey, TValue> map, Expression<Func<TValue, T1>> first, Expression<Func<TValue, T2>> second)
+        where TKey : notnull => SeekIndex<TKey, TValue, (T1, T2)>(map, first, second);
+
+    /// <summary>Returns the items of a map as a range, sorted by a compound index and then by key.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    public static RaftRange<(T1, T2, T3), RaftItem<TKey, TValue>> Seek<TKey, TValue, T1, T2, T3>(
+        this RaftMap<TKey, TValue> map, Expression<Func<TValue, T1>> first, Expression<Func<TValue, T2>> second,
+        Expression<Func<TValue, T3>> third)
+        where TKey : notnull => SeekIndex<TKey, TValue, (T1, T2, T3)>(map, first, second, third);
+
+    /// <summary>Returns the items of a map as a range, sorted by a compound index and then by key.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    public static RaftRange<(T1, T2, T3, T4), RaftItem<TKey, TValue>> Seek<TKey, TValue, T1, T2, T3, T4>(
+        this RaftMap<TKey, TValue> map, Expression<Func<TValue, T1>> first, Expression<Func<TValue, T2>> second,
+        Expression<Func<TValue, T3>> third, Expression<Func<TValue, T4>> fourth)
+        where TKey : notnull => SeekIndex<TKey, TValue, (T1, T2, T3, T4)>(map, first, second, third, fourth);
 
     /// <summary>Keeps the items whose key or property begins with a text. The comparison is ordinal.</summary>
     public static RaftRange<string, TItem> StartingWith<TItem>(this RaftRange<string, TItem> range, string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        return range.Match(key => string.CompareOrdinal(key, 0, prefix, 0, prefix.Length), key => key);
+        return range.Match(
+            new(BoundKind.StartingWith, prefix, typeof(string)),
+            key => string.CompareOrdinal(key, 0, prefix, 0, prefix.Length), key => key);
     }
 
     /// <summary>Keeps the items whose tuple has this first part. Further bounds apply to the second part.</summary>
@@ -55,4 +70,14 @@ public static class RaftRanges
     public static RaftRange<(T2, T3, T4), TItem> Under<T1, T2, T3, T4, TItem>(
         this RaftRange<(T1, T2, T3, T4), TItem> range, T1 first) =>
         range.MatchFirst(first, key => key.Item1, key => (key.Item2, key.Item3, key.Item4));
+
+    private static RaftRange<TProperty, RaftItem<TKey, TValue>> SeekIndex<TKey, TValue, TProperty>(
+        RaftMap<TKey, TValue> map, params LambdaExpression[] property)
+        where TKey : notnull
+    {
+        var name = IndexedMembers.NameOf(property);
+        var index = map.Indexes.OfType<MapIndex<TKey, TValue, TProperty>>().FirstOrDefault(one => one.Name == name);
+        return index?.Seek()
+            ?? throw new ArgumentException(IndexedMembers.Missing("map", typeof(TValue), property), nameof(property));
+    }
 }

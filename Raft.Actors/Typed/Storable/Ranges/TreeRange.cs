@@ -55,7 +55,8 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
         public override IEnumerator<TItem> GetEnumerator() => range.Tree.Items(range.SideOf, range.IsDescending)
             .Select(entry => range.ItemOf(entry.Key, entry.Value)).GetEnumerator();
 
-        internal override RaftRange<TRest, TItem> Match<TRest>(Func<TKey, int> sideOf, Func<TKey, TRest> restOf)
+        internal override RaftRange<TRest, TItem> Match<TRest>(
+            RangeBound bound, Func<TKey, int> sideOf, Func<TKey, TRest> restOf)
         {
             var matching = range with
             {
@@ -65,7 +66,7 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
             return matching.By(position => restOf(keyOf(position)));
         }
 
-        private protected override RaftRange<TKey, TItem> Limit(Func<TKey, int> sideOf) =>
+        private protected override RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf) =>
             (range with { SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))) }).By(keyOf);
     }
 }

@@ -1,0 +1,176 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>Derives the <see cref="Shape"/> of a storable type from the contracts that write its JSON.</summary>
+/// <param name="format">The format, whose check the types have passed.</param>
+/// <param name="isForCatalog">
+/// Whether a default is the constant that a property declares. Otherwise it is whatever the format reads for a missing
+/// property.
+/// </param>
+internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = false)
+{
+    /// <summary>The type of an opaque shape that stands for parts beyond the limits.</summary>
+    public const string TooLarge = "(too large)";
+
+    private const int MaxParts = 10_000, MaxDepth = Shape.MaxDepth - 10;
+
+    private readonly List<Type?> _parents = [];
+    private int _parts;
+
+    public Shape Of(Type type, string name = "")
+    {
+        using var culture = InvariantScope.Begin();
+        _parts = 0;
+        return Describe(type, null) with { Name = name };
+    }
+
+    private static string KindOf(Type collection) => collection.GetGenericTypeDefinition() switch
+    {
+        var kind when kind == typeof(RaftMap<,>) => Shape.Map,
+        var kind when kind == typeof(RaftSet<>) => Shape.Set,
+        var kind => kind == typeof(ImmutableStack<>) ? Shape.Stack : Shape.List,
+    };
+
+    private static string NameOf(Type type) => TypeNames.Of(type)?.Name ?? TypeNames.Show(type);
+
+    /// <param name="declared">The type.</param>
+    /// <param name="special">The options of a property with its own converter or number format, or null.</param>
+    private Shape Describe(Type declared, JsonSerializerOptions? special)
+    {
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        return Plain() with { IsNullable = type != declared, Source = type };
+
+        Shape Plain()
+        {
+            if (++_parts > MaxParts || _parents.Count > MaxDepth)
+                return new("", ShapeKind.Opaque, TooLarge, []);
+            if (type.IsEnum && EnumOf(type, declared, special) is { } choices)
+                return choices;
+            if (type.IsEnum || special is not null || HasConverter(type) || HasConverter(declared))
+                return new("", ShapeKind.Opaque, NameOf(type), []);
+            if (StorableTypes.IsAtom(type))
+                return new("", ShapeKind.Atom, type.Name, []);
+            if (StorableTypes.IsCollection(type))
+                return new(
+                    "", ShapeKind.Collection, KindOf(type),
+                    Below(null, type.GenericTypeArguments.Select(item => Describe(item, null))));
+            return _parents.LastIndexOf(type) is >= 0 and var at
+                ? new("", ShapeKind.Recursive, (_parents.Count - at).ToString(CultureInfo.InvariantCulture), [])
+                : new(
+                    "", ShapeKind.Record, format.FamilyOf(type)?.TypeDiscriminatorPropertyName ?? "$type",
+                    Below(type, PropertiesOf(type).Concat(SubclassesOf(type))));
+        }
+    }
+
+    private bool HasConverter(Type type) => type != typeof(RaftBytes) && StorableTypes.HasConverter(type, format.Given);
+
+    private ImmutableArray<Shape> Below(Type? parent, IEnumerable<Shape> lazyParts)
+    {
+        _parents.Add(parent);
+        ImmutableArray<Shape> parts = [.. lazyParts];
+        _parents.RemoveAt(_parents.Count - 1);
+        return parts;
+    }
+
+    /// <summary>Asks the converter for the stored names. Returns null if it does not write a name for each.</summary>
+    private Shape? EnumOf(Type type, Type declared, JsonSerializerOptions? special)
+    {
+        var members = new List<Shape>();
+        foreach (var field in type.GetFields(BindingFlags.Public | BindingFlags.Static))
+        {
+            if (JsonOf(field.GetValue(null), declared, special) is not (['"', ..] and var json))
+                return null;
+            members.Add(new(JsonElement.Parse(json).GetString()!, ShapeKind.EnumMember, "", [])
+            {
+                Since = field.GetCustomAttribute<SinceAttribute>()?.Version ?? 1,
+                CodeName = field.Name,
+            });
+        }
+
+        return new(
+            "", ShapeKind.Enum, type.IsDefined(typeof(FlagsAttribute)) ? Shape.Flags : "enum",
+            [.. members.DistinctBy(member => member.Name).OrderBy(member => member.Name, StringComparer.Ordinal)]);
+    }
+
+    private IEnumerable<Shape> SubclassesOf(Type type) => (format.FamilyOf(type)?.DerivedTypes ?? [])
+        .Where(one => one.TypeDiscriminator is not null)
+        .OrderBy(one => $"{one.TypeDiscriminator}", StringComparer.Ordinal)
+        .Select(one =>
+            new Shape($"{one.TypeDiscriminator}", ShapeKind.Subclass, "", Below(null, PropertiesOf(one.DerivedType)))
+            {
+                Since = TypeNames.Of(one.DerivedType)?.Version ?? 1,
+                Source = one.DerivedType,
+            });
+
+    private IEnumerable<Shape> PropertiesOf(Type type)
+    {
+        var (contract, record) = (format.ContractOf(type), StoredRecord.Of(type));
+        foreach (var stored in record.Members)
+        {
+            if (contract.Properties.FirstOrDefault(one => record.Find(one) == stored) is not { } member)
+                continue;
+            var special = SpecialOptionsOf(contract, member);
+            var elements = stored.Declared.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames ?? [];
+            yield return Describe(member.PropertyType, special) with
+            {
+                Name = member.Name,
+                CodeName = stored.Declared.Name,
+                Since = JsonContracts.VersionOf(member),
+                Elements = string.Join(',', elements),
+                Default = HasDefault(contract, member)
+                    ? JsonOf(stored.Field.GetValue(contract.CreateObject!()), member.PropertyType, special)
+                    : null,
+            };
+        }
+    }
+
+    private bool HasDefault(JsonTypeInfo contract, JsonPropertyInfo member)
+    {
+        if (!isForCatalog || DerivedDefaults.IsParameter(contract, member))
+            return !member.IsRequired;
+
+        // The format requires a property whose initial value is zero or null, but that is a constant like any other.
+        return member.AttributeProvider?.IsDefined(typeof(RequiredMemberAttribute), inherit: false) != true
+            && JsonContracts.TryInitialValue(contract, member, out var initial)
+            && (initial is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null;
+    }
+
+    private JsonSerializerOptions? SpecialOptionsOf(JsonTypeInfo contract, JsonPropertyInfo member)
+    {
+        var isQuoted = format.QuotesNumbers(contract.Type, member) && HasNumbers(member.PropertyType);
+        if (member.CustomConverter is null && !isQuoted)
+            return null;
+        var options = new JsonSerializerOptions(contract.Options);
+        options.NumberHandling |= isQuoted ? JsonNumberHandling.WriteAsString : 0;
+        if (member.CustomConverter is { } converter)
+            options.Converters.Insert(0, converter);
+        return options;
+
+        static bool HasNumbers(Type type) =>
+            (!type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal)
+            || (ValueComparer.IsOfDotNet(type) && Array.Exists(type.GenericTypeArguments, HasNumbers));
+    }
+
+    /// <summary>Returns null if a user's converter refuses the value.</summary>
+    private string? JsonOf(object? value, Type type, JsonSerializerOptions? special)
+    {
+        try
+        {
+            var bytes = new System.Buffers.ArrayBufferWriter<byte>();
+            using (var writer = new Utf8JsonWriter(bytes, format.Writing))
+                JsonSerializer.Serialize(writer, value, type, special ?? format.ContractOf(type).Options);
+            return System.Text.Encoding.UTF8.GetString(bytes.WrittenSpan);
+        }
+        catch (Exception refused) when (refused is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+}
