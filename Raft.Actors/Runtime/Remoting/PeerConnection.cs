@@ -14,7 +14,7 @@ namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// A connection of Akka.Remote. Each message is a frame: its length in four bytes, and its bytes. The sender's thread
-/// writes to the socket, and the thread that waits for sockets passes a message on.
+/// writes to the socket, and the thread that waits for sockets passes a message to Akka.Remote.
 /// </summary>
 internal sealed class PeerConnection : AssociationHandle
 {
@@ -23,17 +23,16 @@ internal sealed class PeerConnection : AssociationHandle
     /// <summary>A sender may be a node, whose thread must not go on writing what others keep adding.</summary>
     private const int ChunksOfSender = 4;
 
-    // Akka.Remote would queue a refused message too. Raft's windows and the budget of responses limit what waits.
-    // The first piece of each frame has the frame's length.
-    private readonly Queue<(int? Length, ReadOnlyMemory<byte> Bytes)> _waiting = [];
+    // Akka.Remote would queue a refused message too. The host's window and the budget of responses limit what waits.
+    private readonly Queue<ByteString> _waiting = [];
     private readonly Stream _stream;
     private readonly PeerSockets _settings;
     private readonly ILoggingAdapter _log;
     private readonly Action _close;
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _reads;
-    private ReadOnlyMemory<byte> _rest;         // of the piece that is being sent
-    private bool _isSending, _isClosing, _isFollowed;
+    private ReadOnlyMemory<byte> _rest;         // of the frame that is being sent
+    private bool _isSending, _isClosing;
 
     /// <param name="local">The address of this actor system.</param>
     /// <param name="remote">The other end.</param>
@@ -65,15 +64,19 @@ internal sealed class PeerConnection : AssociationHandle
     /// <summary>It never waits. Returns false only if the connection is closed.</summary>
     public override bool Write(ByteString payload)
     {
-        if (!Enqueue([payload.Memory], payload.Length))
-            return false;
-        _isFollowed = _isFollowed || _settings.Shortcut?.Out.Follow(this, payload.Memory) == true;
+        lock (_waiting)
+        {
+            if (_isClosing)
+                return false;
+            _waiting.Enqueue(payload);
+            if (_isSending)
+                return true;
+            _isSending = true;
+        }
+
+        _ = Send(ChunksOfSender);
         return true;
     }
-
-    /// <summary>Sends a frame in pieces. Returns false if it is too long, or the connection is closed.</summary>
-    public bool Write(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int length) =>
-        length <= _settings.FrameBytes - LengthBytes && Enqueue(pieces, length);
 
     /// <summary>Closes the connection after the waiting messages, or at the time limit.</summary>
     [Obsolete("As in the base class: use the method with a reason.")]
@@ -86,25 +89,6 @@ internal sealed class PeerConnection : AssociationHandle
             _ = Task.Delay(_settings.Timeout).ContinueWith(_ => Close(), TaskScheduler.Default);
         else
             Close();
-    }
-
-    /// <summary>Adds all pieces or none, also if the memory is exhausted.</summary>
-    private bool Enqueue(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int length)
-    {
-        lock (_waiting)
-        {
-            if (_isClosing)
-                return false;
-            _waiting.EnsureCapacity(_waiting.Count + pieces.Length);
-            for (var i = 0; i < pieces.Length; i++)
-                _waiting.Enqueue((i == 0 ? length : null, pieces[i]));
-            if (_isSending)
-                return true;
-            _isSending = true;
-        }
-
-        _ = Send(ChunksOfSender);
-        return true;
     }
 
     private void Close()
@@ -157,10 +141,8 @@ internal sealed class PeerConnection : AssociationHandle
                 (_rest, at) = (part < _rest.Length ? _rest[part..] : default, at + part);
                 if (chunk.Length - at < LengthBytes || !_waiting.TryDequeue(out var next))
                     break;
-                _rest = next.Bytes;
-                if (next.Length is not { } length)
-                    continue;
-                BinaryPrimitives.WriteInt32LittleEndian(chunk[at..], InByteOrder(length));
+                _rest = next.Memory;
+                BinaryPrimitives.WriteInt32LittleEndian(chunk[at..], InByteOrder(next.Length));
                 at += LengthBytes;
             }
 
@@ -253,14 +235,8 @@ internal sealed class PeerConnection : AssociationHandle
     }
 
     /// <summary>Passes on a frame. <paramref name="slow"/> is null if the other end has not greeted.</summary>
-    private void Deliver(ReadOnlySequence<byte> frame, IHandleEventListener listener, SlowFrames? slow)
+    private static void Deliver(ReadOnlySequence<byte> frame, IHandleEventListener listener, SlowFrames? slow)
     {
-        if (slow is not null && !Volatile.Read(ref _isClosing) && _settings.Shortcut?.In.TryDeliver(frame) == true)
-        {
-            slow.TookShortcut();
-            return;
-        }
-
         var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length);
         frame.CopyTo(copy);
         var kept = UnsafeByteOperations.UnsafeWrap(copy);

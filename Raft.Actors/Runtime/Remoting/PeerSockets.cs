@@ -19,9 +19,6 @@ internal sealed class PeerSockets(Config config, PeerSettings peers)
     /// <summary>Whether each connection has a <see cref="ReadingThread"/>.</summary>
     public bool HasReadingThreads { get; init; }
 
-    /// <summary>The way past the actors of Akka.Remote, or null if they must see every message.</summary>
-    public (FrameSender Out, FrameReceiver In)? Shortcut { get; init; }
-
     /// <summary>The size of the largest message.</summary>
     public int FrameBytes { get; } = (int)config.GetByteSize("maximum-frame-size")!;
 

@@ -40,13 +40,7 @@ public class RaftTcpTransport : Transport
         ArgumentNullException.ThrowIfNull(system);
         (System, Config) = (system, config);
         var peers = new PeerSettings(system.Settings.Config);
-        _sockets = new PeerSockets(config, peers)
-        {
-            HasReadingThreads = Threads.NodeThreads.AreOwn(system),
-            Shortcut = MustAkkaSeeAll(system.Settings.Config.GetConfig("akka.remote"), config)
-                ? null
-                : (FrameSender.Of(system), new FrameReceiver((ExtendedActorSystem)system)),
-        };
+        _sockets = new PeerSockets(config, peers) { HasReadingThreads = Threads.NodeThreads.AreOwn(system) };
         _log = Logging.GetLogger(system, typeof(RaftTcpTransport));
         _owners = new AddressOwners(_log);
         _silent = new SilentConnections(_sockets.Timeout, () => _log.Error(
@@ -125,12 +119,6 @@ public class RaftTcpTransport : Transport
 
     /// <inheritdoc/>
     public override Task<bool> ManagementCommand(object message) => Task.FromResult(false);
-
-    /// <summary>It must if it logs messages, if an adapter changes them, or if it has several addresses.</summary>
-    private static bool MustAkkaSeeAll(Config? remote, Config transport) => remote is null
-        || remote.GetBoolean("log-sent-messages") || remote.GetBoolean("log-received-messages")
-        || remote.GetStringList("enabled-transports", []).Count != 1
-        || transport.GetStringList("applied-adapters", []).Count > 0;
 
     private async Task Accept(Socket server, Task<IAssociationEventListener> registered)
     {

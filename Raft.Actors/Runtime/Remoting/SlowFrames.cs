@@ -18,23 +18,13 @@ internal sealed class SlowFrames(AssociationHandle connection, IHandleEventListe
     private static readonly ByteString Receipt = ByteString.CopyFrom(0x12, 2, 0x08, 3, 0xF0, 1, 1);
 
     private long? _receiptDueMs;
-    private long _reportDueMs, _heartbeatDueMs;
+    private long _reportDueMs;
 
     /// <summary>A whole frame has arrived.</summary>
     public void Arrived(ByteString frame)
     {
         if (frame.Length == Receipt.Length && frame == Receipt)
             Report(Environment.TickCount64);
-    }
-
-    /// <summary>A frame has arrived that Akka.Remote does not see. Its heartbeats may wait behind many such.</summary>
-    public void TookShortcut()
-    {
-        var nowMs = Environment.TickCount64;
-        if (nowMs < _heartbeatDueMs)
-            return;
-        _heartbeatDueMs = nowMs + (5 * IntervalMs);
-        listener.Notify(new InboundPayload(Receipt));
     }
 
     /// <summary>Bytes have arrived.</summary>

@@ -65,15 +65,6 @@ public sealed class ClusterSecret
     /// <summary>Computes the tag of a message.</summary>
     internal void Tag(string manifest, ReadOnlySpan<byte> body, Span<byte> tag) => _own.Tag(manifest, body, tag);
 
-    /// <summary>Computes the tag of a message that is in pieces.</summary>
-    internal byte[] Tag(string manifest, IEnumerable<ReadOnlyMemory<byte>> pieces)
-    {
-        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, _own.KeyOf(manifest));
-        foreach (var piece in pieces)
-            hash.AppendData(piece.Span);
-        return hash.GetHashAndReset()[..TagBytes];
-    }
-
     /// <summary>Whether a message has the right tag. The check of a wrong tag takes the same time.</summary>
     internal bool IsValidTag(string manifest, ReadOnlySpan<byte> body, ReadOnlySpan<byte> tag) =>
         _own.IsValidTag(manifest, body, tag) || (_other is not null && _other.IsValidTag(manifest, body, tag));

@@ -32,10 +32,6 @@ internal static class MessageTag
         return tagged;
     }
 
-    /// <summary>Adds the tag to a message that is in pieces.</summary>
-    public static void AddTo(ClusterSecret secret, string manifest, List<ReadOnlyMemory<byte>> pieces) =>
-        pieces.Add((byte[])[.. Head, .. secret.Tag(manifest, pieces)]);
-
     /// <summary>Checks the tag of a message. Returns null if the message may be read.</summary>
     public static UnauthenticatedMessage? Check(ClusterSecret secret, string manifest, ReadOnlySpan<byte> tagged)
     {

@@ -79,14 +79,6 @@ internal static class RaftCodec
         return record;
     }
 
-    /// <summary>Writes a message as <see cref="Encode"/> does, but does not copy its large commands.</summary>
-    public static List<ReadOnlyMemory<byte>> EncodePieces(object message)
-    {
-        using var writer = new WireWriter();
-        FormatOf(message).Write(writer, message);
-        return writer.ToPieces();
-    }
-
     /// <summary>
     /// Reads the bytes that <see cref="Encode"/> wrote. The result uses the memory of <paramref name="bytes"/>, so
     /// these must not change any more.

@@ -28,9 +28,6 @@ internal struct WireReader(byte[] bytes, int start, int end, bool isRented = fal
     /// <summary>The number of the field that <see cref="Next"/> moved to.</summary>
     public int Field { get; private set; }
 
-    /// <summary>The bytes that are not read yet. They are never copied.</summary>
-    public readonly ArraySegment<byte> Rest => new(bytes ?? [], _at, end - _at);
-
     /// <summary>Moves to the next field. Read or skip its value afterwards.</summary>
     public bool Next()
     {

@@ -146,21 +146,6 @@ internal sealed class WireWriter : IDisposable
         return bytes;
     }
 
-    /// <summary>Returns the written bytes in pieces. A large field is a piece, and is not copied.</summary>
-    public List<ReadOnlyMemory<byte>> ToPieces()
-    {
-        var (small, from) = (_buffer.AsSpan(0, _length).ToArray(), 0);
-        List<ReadOnlyMemory<byte>> pieces = [];
-        foreach (var (at, large) in CollectionsMarshal.AsSpan(_large))
-        {
-            pieces.AddRange(small.AsMemory(from..at), large);
-            from = at;
-        }
-
-        pieces.Add(small.AsMemory(from));
-        return pieces;
-    }
-
     public void Dispose()
     {
         RentedBytes.Return(_buffer);

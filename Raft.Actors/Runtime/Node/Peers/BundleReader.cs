@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Remoting;
 using Raft.Actors.Security;
 using Raft.Actors.Timing;
 

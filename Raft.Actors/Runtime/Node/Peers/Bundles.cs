@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Remote;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
-using Raft.Actors.Remoting;
 using Raft.Actors.Threads;
 
 namespace Raft.Actors.Node;
@@ -20,14 +19,13 @@ internal sealed class Bundles : IExtension
     private readonly ConcurrentQueue<Letter> _letters = new();      // limited by Raft's windows, as Akka's queue is
     private readonly ExtendedActorSystem _system;
     private readonly HostLoad _load;
-    private readonly FrameSender _frames;
     private readonly IActorRef _writer;
     private readonly int _mostPayloadBytes;
     private int _isWriterDue;
 
     private Bundles(ExtendedActorSystem system)
     {
-        (_system, _load, _frames, _writer) = (system, HostLoad.Of(system), FrameSender.Of(system), ActorRefs.Nobody);
+        (_system, _load, _writer) = (system, HostLoad.Of(system), ActorRefs.Nobody);
         if (!system.Provider.DefaultAddress.HasGlobalScope)
             return;
         SystemDefaults.AddTo(system);
@@ -59,10 +57,7 @@ internal sealed class Bundles : IExtension
     {
         if (ReaderFor(to, message) is not { } reader)
         {
-            if (message is PeerEnvelope)
-                _frames.Send(to, message, sender);
-            else
-                to.Tell(message, sender);
+            to.Tell(message, sender);
             return;
         }
 
@@ -156,8 +151,7 @@ internal sealed class Bundles : IExtension
             }
         }
 
-        private void Send(IActorRef reader, IReadOnlyList<BundleItem> items) =>
-            _bundles._frames.Send(reader, new Bundle(items), Self);
+        private void Send(IActorRef reader, IReadOnlyList<BundleItem> items) => reader.Tell(new Bundle(items), Self);
 
         private void SendWaiting()
         {

@@ -51,6 +51,21 @@ public class RoundTripSpecs
     }
 
     [Fact]
+    public void No_message_keeps_the_memory_of_a_rented_buffer()
+    {
+        foreach (var (type, manifest) in RaftCodec.Types.Where(one => RaftCodec.Travels(one.Manifest)))
+        {
+            var message = new RandomValues(5).Draw(type);
+            var bytes = RaftCodec.Encode(message);
+
+            var read = RaftCodec.DecodeRented(manifest, bytes);
+            Array.Fill(bytes, (byte)0xEE);
+
+            Assert.Equal(Structure.Of(message), Structure.Of(read));
+        }
+    }
+
+    [Fact]
     public void No_two_types_share_a_manifest() =>
         Assert.Distinct(RaftCodec.Types.Select(t => t.Manifest));
 

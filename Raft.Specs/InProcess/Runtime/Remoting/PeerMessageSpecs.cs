@@ -1,0 +1,40 @@
+using Akka.Actor;
+using Raft.Actors;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.InProcess.Runtime.Remoting;
+
+/// <summary>Messages between nodes pass through Akka.Remote, on real sockets.</summary>
+public sealed class PeerMessageSpecs
+{
+    [Fact]
+    public async Task They_keep_their_order_among_the_messages_of_the_application()
+    {
+        await using var from = Start(GuestSpecs.OwnTransport);
+        await using var to = Start(GuestSpecs.OwnTransport);
+        var (arrived, sender) = (to.NewRecorder("node"), from.NewRecorder("node").Ref);
+        var node = from.Resolve(to, "/user/node");
+
+        for (var number = 0L; number < 400; number += 2)
+        {
+            node.Tell(number, sender);
+            Bundles.Of(from.System).Send("g", node, Batch(number + 1, 10), sender);
+        }
+
+        Assert.Equal(
+            Enumerable.Range(0, 400).Select(number => (long)number),
+            (await arrived.Take(400, "for all messages")).Select(one => one as long? ?? AppendIn(one).Request));
+    }
+
+    private static Peer Start(string settings) => Peer.Start("raft", settings, defaults: RaftSettings.DefaultConfig());
+
+    private static AppendEntries AppendIn(object message) => (AppendEntries)((PeerEnvelope)message).Message;
+
+    private static PeerEnvelope Batch(long index, int bytes)
+    {
+        var entry = new LogEntry { Index = index, Term = 1, Kind = EntryKind.Command, Payload = new byte[bytes] };
+        return new("c", new NodeId("a"), 7, new NodeId("b"), new AppendEntries(1, index - 1, 1, [entry], 0, 1, index));
+    }
+}
