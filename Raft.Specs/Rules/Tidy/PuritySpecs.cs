@@ -60,6 +60,7 @@ public sealed class PuritySpecs
     public void The_core_is_pure() => Nothing(Offences(CompiledCode.Library.In("Core/"), Impure));
 
     [Theory]
+    [InlineData("Runtime/Node/Peers/Windows/HostWindow.cs")]
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
     [InlineData("Groups/Autopilot/DowningRule.cs")]
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]

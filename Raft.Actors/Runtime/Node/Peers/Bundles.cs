@@ -55,15 +55,19 @@ internal sealed class Bundles : IExtension
     /// <summary>Sends a message to a node of a group, or an answer of this system's node to a caller.</summary>
     public void Send(string group, IActorRef to, object message, IActorRef sender)
     {
-        if (ReaderFor(to, message) is not { } reader)
-        {
+        if (ReaderFor(to, message) is { } reader)
+            Post(new Letter(reader, group, to, message, sender));
+        else
             to.Tell(message, sender);
-            return;
-        }
+    }
 
-        _letters.Enqueue(new Letter(reader, group, to, message, sender));
-        if (Interlocked.Exchange(ref _isWriterDue, 1) == 0)
-            _writer.Tell(SendShared.Instance, ActorRefs.NoSender);
+    /// <summary>Sends a probe to a host's reader, behind the messages that wait for a bundle.</summary>
+    public void SendBehind(IActorRef reader, Identify probe, IActorRef sender)
+    {
+        if (_load.LoadScaling.IsMany)
+            Post(new Letter(reader, "", reader, probe, sender));
+        else
+            reader.Tell(probe, sender);
     }
 
     /// <summary>As <see cref="Send"/>, for a message that may wait some time for those of other groups.</summary>
@@ -73,6 +77,13 @@ internal sealed class Bundles : IExtension
             _writer.Tell(new Unhurried(new Letter(reader, group, to, message, sender), time), ActorRefs.NoSender);
         else
             to.Tell(message, sender);
+    }
+
+    private void Post(Letter letter)
+    {
+        _letters.Enqueue(letter);
+        if (Interlocked.Exchange(ref _isWriterDue, 1) == 0)
+            _writer.Tell(SendShared.Instance, ActorRefs.NoSender);
     }
 
     private IActorRef? ReaderFor(IActorRef to, object message) =>
@@ -140,6 +151,13 @@ internal sealed class Bundles : IExtension
 
         private static void Add(SharedMessages<IActorRef, BundleItem> bundles, Letter letter)
         {
+            if (letter.Message is Identify)
+            {
+                bundles.Send();
+                letter.To.Tell(letter.Message, letter.Sender);
+                return;
+            }
+
             try
             {
                 var item = letter.ToItem();

@@ -19,7 +19,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
     private const int MaxSenders = 64;
 
     private readonly Unreachable _unreachable = Unreachable.Of(system);
-    private readonly Bundles _bundles = Bundles.Of(system);
+    private readonly HostWindows _windows = HostWindows.Of(system);
 
     // Never changed, only replaced: the guardian reads it on another thread.
     private volatile Dictionary<NodeId, (Member Member, IActorRef Ref)> _peers = [];
@@ -90,7 +90,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
         if (peer.Member.Address == Offline.NewMembers.NoAddress)
             return;                             // nothing listens there
         if (!_unreachable.Has(peer.Ref.Path.Address))
-            _bundles.Send(group, peer.Ref, message, sender);
+            _windows.Send(group, peer.Ref, message, sender);
         else if (message is PeerEnvelope lost)
             NodeMetrics.Dropped(group, lost.From);
     }

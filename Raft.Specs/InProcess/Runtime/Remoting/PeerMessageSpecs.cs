@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
@@ -26,6 +25,26 @@ public sealed class PeerMessageSpecs
         Assert.Equal(
             Enumerable.Range(0, 400).Select(number => (long)number),
             (await arrived.Take(400, "for all messages")).Select(one => one as long? ?? AppendIn(one).Request));
+    }
+
+    [Theory]
+    [InlineData(GuestSpecs.OwnTransport, true)]
+    [InlineData("akka.remote.untrusted-mode = on", false)]
+    public async Task Any_host_confirms_bulk_data_and_so_gets_the_rest_in_order(string settings, bool readsBundles)
+    {
+        await using var from = Start(settings);
+        await using var to = Start(settings);
+        var (arrived, sender) = (to.NewRecorder("node"), from.NewRecorder("node").Ref);
+        var node = from.Resolve(to, "/user/node");
+        if (readsBundles)
+            _ = Bundles.Of(to.System);
+
+        for (var index = 1; index <= 30; index++)
+            HostWindows.Of(from.System).Send("g", node, Batch(index, 200_000), sender);
+
+        for (var index = 1; index <= 30; index++)
+            Assert.Equal(index, AppendIn(
+                await arrived.NextOf<PeerEnvelope>("for a batch", one => AppendIn(one).Entries.Count > 0)).Request);
     }
 
     private static Peer Start(string settings) => Peer.Start("raft", settings, defaults: RaftSettings.DefaultConfig());

@@ -1,0 +1,139 @@
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Runtime.Node;
+
+/// <summary>Leaders with a window of eight batches each send their logs through one link, in virtual time.</summary>
+public sealed class HostWindowSpecs
+{
+    [Fact]
+    public void On_a_slow_link_heartbeats_wait_for_little_more_than_a_batch_and_all_groups_advance()
+    {
+        var link = new Link(megabits: 10, tripMs: 2, groups: 32).Run(seconds: 60);
+
+        Assert.InRange(link.LongestQueueMs, 0, 2000);
+        Assert.InRange(link.LongestSilenceMs, 0, 2000);
+        Assert.All(link.Stored, batches => Assert.InRange(batches, 1, 4));
+        Assert.InRange(link.Stored.Sum(), 70, 75);
+    }
+
+    [Theory]
+    [InlineData(1000, 1, 1)]
+    [InlineData(1000, 150, 1)]
+    [InlineData(1000, 150, 32)]
+    [InlineData(100, 600, 4)]
+    public void A_fast_link_stays_as_fast_as_without_the_window(int megabits, int tripMs, int groups)
+    {
+        var free = new Link(megabits, tripMs, groups) { HasWindow = false }.Run(seconds: 30);
+
+        var limited = new Link(megabits, tripMs, groups).Run(seconds: 30);
+
+        Assert.InRange(limited.Stored.Sum(), 0.93 * free.Stored.Sum(), free.Stored.Sum());
+    }
+
+    [Fact]
+    public void Lost_probes_are_repeated()
+    {
+        var link = new Link(megabits: 100, tripMs: 2, groups: 2) { LosesProbesUntilMs = 3000 }.Run(seconds: 10);
+
+        Assert.InRange(link.Stored.Sum(), 70, 90);
+    }
+
+    [Fact]
+    public void A_small_batch_goes_first_and_a_new_term_replaces_what_waits()
+    {
+        var (sent, probes) = (new List<(string, long)>(), 0L);
+        var window = new HostWindow<string>((group, one) => sent.Add((group, one.Message.Term)), () => ++probes);
+        window.Send("large", Append(0, 1_000_000), default);
+        window.Send("large", Append(1, 1_000_000), default);
+        window.Send("large", Append(1, 1_000_000, term: 2), default);
+        window.Send("small", Append(0, 100), default);
+
+        window.Confirmed(probes, TimeSpan.FromSeconds(1));
+
+        Assert.Equal([("large", 1), ("small", 1), ("large", 2)], sent);
+    }
+
+    private static PeerEnvelope Append(long after, int bytes, long term = 1)
+    {
+        var payload = Link.Batch.AsMemory(0, bytes);
+        var entry = new LogEntry { Index = after + 1, Term = term, Kind = EntryKind.Command, Payload = payload };
+        return new("c", new("a"), 1, new("b"), new AppendEntries(term, after, 1, bytes > 0 ? [entry] : [], 0, 1, 1));
+    }
+
+    private sealed class Link(int megabits, int tripMs, int groups)
+    {
+        public static readonly byte[] Batch = new byte[1_000_000];
+
+        private readonly PriorityQueue<Action, (double AtMs, long Order)> _events = new();
+        private readonly long[] _sent = new long[groups];
+        private readonly double[] _heardMs = new double[groups];
+        private double _nowMs, _freeAtMs;
+        private long _order;
+
+        public bool HasWindow { get; init; } = true;
+
+        public int LosesProbesUntilMs { get; init; }
+
+        public long[] Stored { get; } = new long[groups];
+
+        /// <summary>How long a heartbeat of Akka.Cluster could have waited.</summary>
+        public double LongestQueueMs { get; private set; }
+
+        public double LongestSilenceMs { get; private set; }
+
+        private HostWindow<int> Window => field ??= new(Transmit, Probe);
+
+        private TimeSpan Now => TimeSpan.FromMilliseconds(_nowMs);
+
+        public Link Run(int seconds)
+        {
+            foreach (var group in Enumerable.Range(0, groups))
+            {
+                for (var batch = 0; batch < 8; batch++)
+                    SendBatch(group);
+                for (var atMs = 100; atMs < seconds * 1000; atMs += 100)
+                    At(atMs, () => Send(group, Append(_sent[group], 0)));
+            }
+
+            while (_events.TryDequeue(out var next, out var time) && (_nowMs = time.AtMs) < seconds * 1000)
+                next();
+            return this;
+        }
+
+        private void At(double atMs, Action act) => _events.Enqueue(act, (atMs, ++_order));
+
+        private void SendBatch(int group) => Send(group, Append(_sent[group]++, Batch.Length));
+
+        private void Send(int group, PeerEnvelope envelope)
+        {
+            if (HasWindow)
+                Window.Send(group, envelope, Now);
+            else
+                Transmit(group, envelope);
+        }
+
+        private void Transmit(int group, PeerEnvelope envelope)
+        {
+            var append = (AppendEntries)envelope.Message;
+            _freeAtMs = Math.Max(_freeAtMs, _nowMs) + (append.Entries.Count * 8000.0 / megabits);
+            LongestQueueMs = Math.Max(LongestQueueMs, _freeAtMs - _nowMs);
+            At(_freeAtMs + tripMs, () =>
+            {
+                Assert.Equal(Stored[group], append.PrevLogIndex);       // a follower would refuse a gap
+                (LongestSilenceMs, _heardMs[group]) = (Math.Max(LongestSilenceMs, _nowMs - _heardMs[group]), _nowMs);
+                Stored[group] += append.Entries.Count;
+                if (append.Entries.Count > 0)
+                    SendBatch(group);
+            });
+        }
+
+        private long Probe()
+        {
+            var number = ++_order;
+            if (_nowMs >= LosesProbesUntilMs)
+                At(Math.Max(_freeAtMs, _nowMs) + tripMs, () => Window.Confirmed(number, Now));
+            return number;
+        }
+    }
+}
