@@ -62,4 +62,7 @@ internal sealed record HashReport(
 
     /// <summary>The <see cref="StateSample.Kind"/> of its state's hashes, or 0 if that is unknown.</summary>
     public int HashKind { get; init; }
+
+    /// <summary>Whether the member's release has changed the past, or has not finished its replay.</summary>
+    public bool IsSuspect { get; init; }
 }

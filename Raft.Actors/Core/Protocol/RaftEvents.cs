@@ -165,6 +165,9 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>In a backup: when it was taken, in milliseconds since 1970. It is 0 if that is not known.</summary>
     public long TakenMs { get; init; }
+
+    /// <summary>In a backup: whether a member's release may have changed the past when it was taken.</summary>
+    public bool IsSuspect { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>

@@ -6,7 +6,11 @@ namespace Raft.Actors.Backups;
 /// <param name="Name">The name of its file.</param>
 /// <param name="Records">Its record, or one for each shard of a set.</param>
 /// <param name="WrittenAt">Its time in the file system.</param>
-internal sealed record BackupFile(string Name, IReadOnlyList<LedgerSnapshot> Records, DateTime WrittenAt);
+internal sealed record BackupFile(string Name, IReadOnlyList<LedgerSnapshot> Records, DateTime WrittenAt)
+{
+    /// <summary>Whether a release may have changed its past.</summary>
+    public bool IsSuspect => Records.Any(record => record.IsSuspect);
+}
 
 /// <summary>
 /// Chooses the backups that a new one replaces. Each is named by its time, but a clock may be wrong, and a node may be
@@ -23,16 +27,26 @@ internal static class BackupRotation
 
     /// <summary>
     /// The backups to delete. One that is ahead of the new one, or of another history, stays and does not count.
+    /// While the new ones are suspect, the latest sound one stays too.
     /// </summary>
     /// <param name="newest">The backup that has just been verified and stored.</param>
     /// <param name="all">The backups in its folder.</param>
     /// <param name="keep">How many stay, including the new one.</param>
-    public static IEnumerable<BackupFile> Obsolete(BackupFile newest, IEnumerable<BackupFile> all, int keep) => all
-        .Where(backup => backup.Name != newest.Name && HaveOneHistory(newest, backup) && IsLater(newest, backup))
-        .OrderByDescending(backup => Sum(backup.Records, header => header.Term))
-        .ThenByDescending(backup => Sum(backup.Records, header => header.Index))
-        .ThenByDescending(backup => backup, ByFile)
-        .Skip(keep - 1);
+    public static IEnumerable<BackupFile> Obsolete(BackupFile newest, IEnumerable<BackupFile> all, int keep)
+    {
+        var earlier = LatestFirst(all.Where(
+            backup => backup.Name != newest.Name && HaveOneHistory(newest, backup) && IsLater(newest, backup)));
+        var sound = newest.IsSuspect ? earlier.Find(backup => !backup.IsSuspect) : null;
+        return earlier.Skip(keep - 1).Where(backup => backup != sound);
+    }
+
+    /// <summary>Sorts the backups of one history.</summary>
+    public static List<BackupFile> LatestFirst(IEnumerable<BackupFile> backups) =>
+    [
+        .. backups.OrderByDescending(backup => Sum(backup.Records, header => header.Term))
+            .ThenByDescending(backup => Sum(backup.Records, header => header.Index))
+            .ThenByDescending(backup => backup, ByFile),
+    ];
 
     public static bool HaveOneHistory(BackupFile next, BackupFile before) =>
         next.Records.Count == before.Records.Count && InEachShard(next, before, HaveOneHistory);

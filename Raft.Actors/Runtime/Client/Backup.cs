@@ -34,6 +34,7 @@ public sealed class Backup : IDisposable
             History = record.History is { } history ? new JoinedHistory(history.Id, 0) : null,
             Shards = record.Shards,
             TakenMs = record.TakenMs,
+            IsSuspect = record.IsSuspect,
         };
     }
 

@@ -34,10 +34,12 @@ public class Cafe : RaftMachine<long>
     /// <summary>A release with a successor.</summary>
     public sealed class Successor : RaftMachine<long>
     {
-        public Successor(long price, Func<long, long>? convert = null)
+        public Successor(long price, Func<long, long>? convert = null, bool isAutomatic = false)
             : base(0)
         {
-            Succeeds(2, new Cafe(price), convert ?? (sum => sum));
+            var succession = Succeeds(2, new Cafe(price), convert ?? (sum => sum));
+            if (isAutomatic)
+                succession.ActivateAutomatically();
             Command((Sell _) => State += price);
             Command((Close _) => State = 0);
             Query((Takings _) => State);

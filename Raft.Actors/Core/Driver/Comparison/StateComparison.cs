@@ -40,6 +40,14 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     public bool IsDisputed => Releases.Symptom is not null
         || (Divergence is { HasMajority: true } found && found.Nodes.Contains(Self));
 
+    /// <summary>
+    /// Whether the release of any member has changed the past, or is still being checked. Each optional step that would
+    /// rule out a rollback asks this first.
+    /// </summary>
+    public bool IsPastSuspect => IsSuspect || _differences.Reports.Any(one => one.IsSuspect && one.Node != Self);
+
+    private bool IsSuspect => node.Replay.IsPending || node.Replay.HasDifference || Releases.Symptom is not null;
+
     private NodeId Self => node.Settings.Node;
 
     private TimeSpan Interval => node.Settings.CompareInterval;
@@ -242,7 +250,8 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             _life = (hashes.Restores, (long)FieldHash.Empty.And(node.Now.Ticks).And(node.Position).Value);
         _hasNews = true;
         var (life, latest) = (_life.Value.Number, Latest(hashes));
-        if (_own?.Life == life && StateTrust.Of(_own) == StateTrust && latest.SequenceEqual(_own.Checkpoints))
+        if (_own?.Life == life && StateTrust.Of(_own) == StateTrust && _own.IsSuspect == IsSuspect
+            && latest.SequenceEqual(_own.Checkpoints))
             return _own;
         _own = new HashReport(Self, life, node.Applier.MachineLevel, StopsIfOutvoted, latest)
         {
@@ -250,6 +259,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             IsCopy = StateTrust.IsCopy,
             ReplayGeneration = node.Abilities.IsBuiltIn ? 0 : node.Settings.ReplayGeneration,
             HashKind = node.Applier.HashKind,
+            IsSuspect = IsSuspect,
         };
         _differences.Add(_own, Members);
         return _own;

@@ -34,6 +34,12 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     /// <summary>Whether the replay since the start has not been compared with the node's past yet.</summary>
     public bool IsPending => _check is not null;
 
+    /// <summary>Whether the node has the problem <c>replay-differs</c>.</summary>
+    public bool HasDifference => _difference is not null;
+
+    /// <summary>Whether the node reports a changed past that its next snapshot would make final.</summary>
+    public bool CanRollBack => (HasDifference && !IsInSnapshot) || node.Comparison.Releases.Symptom is not null;
+
     /// <summary>Whether a snapshot would replace entries whose difference is not stored yet.</summary>
     public bool HoldsSnapshots => _isUnsaved || (_check is { ComparesState: true } && IsHashSlow);
 
@@ -51,7 +57,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         : Remedies.RollBack + BeforeActivation;
 
     private string BeforeActivation => node.Abilities.Succession is { } versions && versions.Active < versions.Known[^1]
-        ? " Act before the successor is activated, by hand or automatically, because that makes the change final."
+        ? " The change is final once the successor is activated, so an automatic activation waits."
         : "";
 
     /// <summary>Begins the check, when the node has restored its snapshot.</summary>
@@ -109,6 +115,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             IsDisputed = _isDisputed,
         };
     }
+
+    /// <summary>Adds what a backup records about the release that has taken it.</summary>
+    public LedgerSnapshot Label(LedgerSnapshot backup) => backup with { IsSuspect = node.Comparison.IsPastSuspect };
 
     /// <summary>A mark is durable.</summary>
     public void Saved(HighWaterMark mark) => _isUnsaved &= mark.Digest?.Difference != _difference;

@@ -32,13 +32,13 @@ internal sealed class SnapshotManager
     private readonly ImageNumbers _numbers;
     private readonly DiskWarnings _warnings;
     private readonly SnapshotCallers _callers;
+    private readonly DetachedBackups _detached;
     private readonly SnapshotHealth _health;
     private SnapshotStage _stage;
     private StorageDeadline _saveDeadline;
     private TimeSpan _retryAt = TimeSpan.MinValue;
     private Install? _install;                  // a leader's complete snapshot, until it is saved
     private long _doubtfulImage;                // of a record that failed to be saved, or 0
-    private bool _hasAppliedMembers;
 
     public SnapshotManager(
         INodeState node, INodeThread thread, INodeEffects effects, IImageStore images, MachineRestorer restorer,
@@ -55,6 +55,7 @@ internal sealed class SnapshotManager
         _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
+        _detached = new DetachedBackups(node, thread, images, _numbers, Kept);
         _health = new SnapshotHealth(node, images, Kept, _pace, _changes);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }
@@ -136,15 +137,6 @@ internal sealed class SnapshotManager
     private long AppliedIndex => _node.Applier.AppliedIndex;
 
     /// <summary>
-    /// Whether the ledger knows the members as of the applied entry, which a snapshot must record. A repair refills the
-    /// log from index 1, but starts with the latest members in place of the original ones. That is wrong until the
-    /// first configuration entry is applied, unless the members have never changed.
-    /// </summary>
-    private bool KnowsMembers => !Kept.IsEmpty || _hasAppliedMembers
-        || Ledger.ConfigurationAt(0).Equals(Ledger.Bootstrap!.Configuration)
-        || (!Replica.Lost.LacksState && AppliedIndex >= Ledger.ConfigurationIndex);
-
-    /// <summary>
     /// Finds the part of a leader's image that arrived before a restart, so that the transfer can continue. Deletes
     /// unused images. This method blocks.
     /// </summary>
@@ -162,7 +154,7 @@ internal sealed class SnapshotManager
     /// </summary>
     public void Applied(LogEntry entry)
     {
-        _hasAppliedMembers |= entry.Configuration is not null;
+        _writer.HasAppliedMembers |= entry.Configuration is not null;
         _space.Measure();
         if (_pace.IsDueAfter(entry, Latest))
             Advance(SnapshotReasons.Pace);
@@ -174,8 +166,11 @@ internal sealed class SnapshotManager
     /// <summary>Answers a caller when a durable snapshot covers all entries that are applied now.</summary>
     public void TakeFor(ICaller caller, bool wantsImage)
     {
-        if (_callers.Add(caller, wantsImage))
-            Advance();
+        if (wantsImage && _detached.AreNeeded)
+            _detached.Add(caller);
+        else if (!_callers.Add(caller, wantsImage))
+            return;
+        Advance();
     }
 
     /// <summary>Answers a caller when the files have only the state that is applied now.</summary>
@@ -252,8 +247,13 @@ internal sealed class SnapshotManager
                 Install(install);
         }
         else if (IsDue(Owed | passing) && (AppliedIndex > Kept.Index || Kept.IsDamaged)
-            && !_node.Replay.HoldsSnapshots && KnowsMembers)
+            && !_node.Replay.HoldsSnapshots && _writer.KnowsMembers)
             Write();
+        else if (_detached.AreWaiting)
+        {
+            _stage = SnapshotStage.Writing;
+            _detached.Write(Rest);
+        }
         else if (_space.CanBeFreed)
         {
             _stage = SnapshotStage.Freeing;

@@ -6,6 +6,7 @@ namespace Raft.Actors.Driver;
 ///     its own snapshot      Idle -> Writing -> Saving -> Committing -> Idle
 ///     that of a leader      Idle ------------> Saving -> Restoring --> Idle
 ///     that of a repair      Idle ------------> Saving ---------------> Idle
+///     a detached backup     Idle -> Writing -------------------------> Idle
 ///     disk space            Idle -> Freeing -------------------------> Idle
 /// </code>
 /// </summary>

@@ -12,19 +12,37 @@ internal sealed class SnapshotWriter(
     INodeState node, INodeThread thread, IImageStore images, ImageNumbers numbers, KeptSnapshots kept,
     ChangeCommitter changes)
 {
+    /// <summary>Whether the node has applied a configuration since its start.</summary>
+    public bool HasAppliedMembers { get; set; }
+
+    /// <summary>
+    /// Whether the ledger knows the members as of the applied entry, which a snapshot must record. A repair refills the
+    /// log from index 1, but starts with the latest members in place of the original ones. That is wrong until the
+    /// first configuration entry is applied, unless the members have never changed.
+    /// </summary>
+    public bool KnowsMembers => !kept.IsEmpty || HasAppliedMembers
+        || node.Ledger.ConfigurationAt(0).Equals(node.Ledger.Bootstrap!.Configuration)
+        || (!node.Role.Replica.Lost.LacksState && node.Applier.AppliedIndex >= node.Ledger.ConfigurationIndex);
+
+    /// <summary>The header for an image of the applied state, without its size and its checksum.</summary>
+    public static SnapshotHeader HeaderOf(INodeState node)
+    {
+        var index = node.Applier.AppliedIndex;
+        var term = node.Ledger.Log.TermAt(index)
+            ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
+        return new(index, term, node.Applier.ClockMs, node.Ledger.ConfigurationAt(index), 0, 0)
+        {
+            LastChange = node.Abilities.LastChange(),
+        };
+    }
+
     /// <param name="extendArchive">Prepares the archive for a snapshot up to an index.</param>
     /// <param name="next">Gets the record to save, and the failure if a later try may succeed.</param>
     public void Write(
         Func<long, (Action Write, Action Written)> extendArchive, Func<PositionedSnapshot, Exception?, Signal?> next)
     {
-        var applied = node.Applier;
-        var index = applied.AppliedIndex;
-        var term = node.Ledger.Log.TermAt(index)
-            ?? throw new InvariantViolation($"the log does not have entry {index}, which is applied");
-        var header = new SnapshotHeader(index, term, applied.ClockMs, node.Ledger.ConfigurationAt(index), 0, 0)
-        {
-            LastChange = node.Abilities.LastChange(),
-        };
+        var header = HeaderOf(node);
+        var index = header.Index;
         var (image, written) = (changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = kept.Describe(header, node.Ledger.TailAfter(index), numbers.Next(), since);
         var archive = extendArchive(index);

@@ -26,8 +26,8 @@ internal sealed class UnusedSpace(
     private long? _after;                       // the entry that the snapshot must have
 
     /// <summary>Whether space is to be returned, and a snapshot must come first.</summary>
-    public bool NeedsSnapshot =>
-        _after > kept.Index && (_callers.Count > 0 || pace.Allows(node.Applier.AppliedIndex, kept.Latest));
+    public bool NeedsSnapshot => _after > kept.Index && (_callers.Count > 0
+        || (pace.Allows(node.Applier.AppliedIndex, kept.Latest) && !node.Comparison.IsPastSuspect));
 
     /// <summary>Whether space is to be returned, and the latest snapshot has all that must stay.</summary>
     public bool CanBeFreed => _after <= kept.Index && !kept.IsDamaged;

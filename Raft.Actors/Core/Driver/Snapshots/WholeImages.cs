@@ -181,7 +181,7 @@ internal sealed class WholeImages(
                 : $"the image of the snapshot cannot be read: {broken.Message}";
             if (refusal is not null)
                 image.Dispose();
-            caller.Answer(refusal is null ? new BackupTaken(whole, image) : new NoAnswer(refusal));
+            caller.Answer(refusal is null ? new BackupTaken(node.Replay.Label(whole), image) : new NoAnswer(refusal));
             if (DamagedFileException.In(broken) is not null && ReferenceEquals(whole, Latest))
                 CannotRead(broken!);
             return null;

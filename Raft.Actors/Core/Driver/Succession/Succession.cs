@@ -236,7 +236,7 @@ internal sealed class Succession : ICaller
             return;
         var now = _node.Now;
         _lookAt = now + LookInterval;
-        _ready = leader.Refuse(_activation.LevelOf(Newest), now) is not null ? null
+        _ready = leader.Refuse(_activation.LevelOf(Newest), now) is not null || _node.Comparison.IsPastSuspect ? null
             : _ready?.Leader == leader ? _ready
             : (leader, now);
         if (now - _ready?.Since >= after)

@@ -224,6 +224,7 @@ internal static class EventCodec
         HistoryCodec.Write(to, 20, ledger.History);
         to.Number(21, ledger.Shards);
         to.Number(22, ledger.TakenMs);
+        to.Number(23, ledger.IsSuspect ? 1 : 0);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -315,7 +316,7 @@ internal static class EventCodec
         long? changesSince = null;
         JoinedHistory? history = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
-        var (isFromLeader, shards) = (false, 0);
+        var (isFromLeader, shards, isSuspect) = (false, 0, false);
         var lostMembers = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -340,6 +341,7 @@ internal static class EventCodec
                 case 20: history = HistoryCodec.ReadJoined(from.Message()); break;
                 case 21: shards = from.SmallNumber(); break;
                 case 22: takenMs = from.Number(); break;
+                case 23: isSuspect = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -360,6 +362,7 @@ internal static class EventCodec
             IsFromLeader = isFromLeader,
             Shards = shards,
             TakenMs = takenMs,
+            IsSuspect = isSuspect,
             History = history,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };

@@ -28,6 +28,7 @@ internal static class HashCodec
             to.Number(7, report.IsCopy ? 1 : 0);
             to.Number(8, report.ReplayGeneration);
             to.Number(9, report.HashKind);
+            to.Number(10, report.IsSuspect ? 1 : 0);
             to.Close(start);
         }
     }
@@ -37,7 +38,7 @@ internal static class HashCodec
     {
         NodeId? node = null;
         var (life, level, stops, divergedAt, isCopy) = (0L, 0, false, 0L, false);
-        int generation = 0, hashKind = 0;
+        var (generation, hashKind, isSuspect) = (0, 0, false);
         List<Checkpoint> checkpoints = new(HashReport.MaxCheckpoints);
         while (from.Next())
         {
@@ -54,6 +55,7 @@ internal static class HashCodec
                 case 7: isCopy = from.Flag(); break;
                 case 8: generation = from.SmallNumber(); break;
                 case 9: hashKind = from.SmallNumber(); break;
+                case 10: isSuspect = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -66,6 +68,7 @@ internal static class HashCodec
                 IsCopy = isCopy,
                 ReplayGeneration = generation,
                 HashKind = hashKind,
+                IsSuspect = isSuspect,
             });
     }
 

@@ -84,6 +84,43 @@ public sealed class ChangedPastSpecs
         Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_backup_of_any_member_is_suspect_and_leaves_the_way_back(int nodes)
+    {
+        using var rollout = Sold(nodes, isReplyEqual: false, isKilled: true, "");
+        var edited = rollout.Nodes[0];
+        rollout.Deploy(() => new Cafe(12), edited);
+
+        Assert.All(rollout.Nodes, node => Assert.True(IsBackupSuspect(node)));
+
+        rollout.Deploy(() => new Cafe(10), edited);
+        Assert.Equal(50, rollout.TakingsAt(edited));
+        Assert.All(rollout.Nodes, node => Assert.False(IsBackupSuspect(node)));
+
+        bool IsBackupSuspect(Testing.TestNode node)
+        {
+            using var backup = rollout.Cluster.Wait(node.Group().Client.Backup(TimeSpan.FromSeconds(5))).Checked();
+            Assert.Equal(node.Group().KnownStatus().CommitIndex, backup.Index);
+            return backup.Snapshot.IsSuspect;
+        }
+    }
+
+    [Fact]
+    public void An_automatic_activation_waits_while_a_follower_reports_it()
+    {
+        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, "");
+        rollout.Deploy(() => new Cafe.Successor(10, isAutomatic: true), rollout.Nodes.Skip(1));
+
+        rollout.Deploy(() => new Cafe.Successor(12, isAutomatic: true), rollout.Nodes[0]);
+        Assert.False(rollout.Cluster.Wait(rollout.Client.IsActive(2).AsTask()));
+
+        rollout.Deploy(() => new Cafe.Successor(10, isAutomatic: true), rollout.Nodes[0]);
+        Assert.True(rollout.Cluster.Wait(rollout.Client.IsActive(2).AsTask()));
+        Assert.Equal(50, rollout.TakingsAt(rollout.Nodes[0]));
+    }
+
     private static IStateMachine Dearer(string release) => release switch
     {
         "addition" => new Cafe.WithTips(12),

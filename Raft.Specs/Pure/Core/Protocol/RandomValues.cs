@@ -131,6 +131,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             Lost = s.Coin() ? new LostState(s.Number(), s.Number(), s.Number() | 1, s.Configuration()) : null,
             History = s.Joined(),
             TakenMs = s.Number(),
+            IsSuspect = s.Coin(),
         },
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),

@@ -113,6 +113,7 @@ internal abstract class SampleParts(int seed)
             IsCopy = Coin(),
             ReplayGeneration = Random.Next(3),
             HashKind = Random.Next(3),
+            IsSuspect = Coin(),
         }),
     ];
 

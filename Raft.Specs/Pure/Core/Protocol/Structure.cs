@@ -18,7 +18,7 @@ internal static class Structure
     public static readonly IReadOnlyList<string> Later =
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
-        nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs),
+        nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs), nameof(LedgerSnapshot.IsSuspect),
         nameof(HighWaterMark.Digest), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),

@@ -44,6 +44,22 @@ public sealed class BackupRotationSpecs
             }
         });
 
+    [Fact]
+    public void The_last_backup_before_an_alarm_stays_until_there_is_a_sound_one_again()
+    {
+        List<BackupFile> folder = [];
+
+        Assert.Equal("3 7 8", Enumerable.Range(1, 8).Select(at => Write(at, isSuspect: at > 3)).ToList()[^1]);
+        Assert.Equal("8 9", Write(9, isSuspect: false));
+
+        string Write(int index, bool isSuspect)
+        {
+            folder.Add(new($"{index}", [Record(1, index), Record(1, index) with { IsSuspect = isSuspect }], default));
+            folder = [.. folder.Except(BackupRotation.Obsolete(folder[^1], folder, keep: 2))];
+            return string.Join(' ', folder.Select(backup => backup.Name));
+        }
+    }
+
     private static LedgerSnapshot Record(long history, long index) => new(
         new NodeBootstrapped("raft", new NodeId("a"), 0, Members), 1, null,
         new SnapshotHeader(index, 1, 0, Members, 0, 0), [], default)

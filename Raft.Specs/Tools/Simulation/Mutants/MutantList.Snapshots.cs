@@ -63,7 +63,7 @@ internal static partial class MutantList
         new("takes a damaged voter for one that never had the entries", nameof(Role),
             "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End") { Spec = nameof(StateRepairSpecs) },
         new("a repair takes no snapshot until it has its whole log", nameof(SnapshotManager),
-            "&& KnowsMembers)", "&& KnowsMembers && !Replica.Lost.LacksState)") { Spec = nameof(RecoveryOrderSpecs) },
+            ".KnowsMembers)", ".KnowsMembers && !Replica.Lost.LacksState)") { Spec = nameof(RecoveryOrderSpecs) },
         new("a repair never tries the older snapshot", nameof(RecoveryOrder),
             "Loss.Image when isThere(RecoverySource.Older)", "Loss.Image when loss == Loss.None")
         { Spec = nameof(RecoveryOrderSpecs) },
