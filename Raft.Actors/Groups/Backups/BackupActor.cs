@@ -52,7 +52,7 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
             case RoundEnded: NextRound(); break;
             case NodeStatus status: Hear(status); break;
             case Written { Failure: { } reason }: _schedule.Failed(Now, reason); break;
-            case Written: _schedule.Succeeded(); break;
+            case Written: _schedule.Succeeded(Now, _writer.Undeleted); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }

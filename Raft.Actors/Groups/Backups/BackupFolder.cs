@@ -38,6 +38,19 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
             && other.Name.EndsWith(_end, StringComparison.Ordinal));
     }
 
+    /// <summary>Deletes the backups above the number to keep, without a new one.</summary>
+    /// <param name="counts">Selects the backups of one history by their first record.</param>
+    /// <param name="verify">Gets the latest one, and throws if that cannot replace the others.</param>
+    public void TrimSurplus(Predicate<LedgerSnapshot> counts, Action<Stream> verify)
+    {
+        var all = BackupRotation.LatestFirst(Backups().Where(backup => counts(backup.Records[0])));
+        if (all.Count <= keep)
+            return;
+        using var latest = File.OpenRead(Path.Combine(path, all[0].Name));
+        verify(latest);
+        Trim(latest.Name);
+    }
+
     /// <summary>The latest time in the name of a backup, or null.</summary>
     /// <param name="now">The present time. A later one is from a wrong clock, and does not count.</param>
     /// <param name="counts">Selects the backups by their first record.</param>

@@ -21,6 +21,8 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     private Moment? _last, _writing;
     private Failure? _failure;
     private long _roundsAble;
+    private TimeSpan _lastDuration;
+    private string? _undeleted;
 
     /// <summary>The length of a round, in which the process asks the other members and then decides.</summary>
     public TimeSpan Round { get; } = TimeSpan.FromSeconds(Math.Min(5, every.TotalSeconds / 4));
@@ -53,7 +55,7 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     public void Learn(long unixMs, TimeSpan at)
     {
         if (_last is null || (unixMs != _last.UnixMs && at > _last.At))
-            _last = new Moment(unixMs, at);
+            (_last, _undeleted) = (new Moment(unixMs, at), null);
         if (_last.At > _failure?.BeganAt)
             _failure = null;
     }
@@ -69,9 +71,12 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
         return true;
     }
 
-    public void Succeeded()
+    /// <param name="now">The time.</param>
+    /// <param name="undeleted">Why the old backups could not be deleted, or null.</param>
+    public void Succeeded(TimeSpan now, string? undeleted = null)
     {
-        _last = _writing;
+        (_lastDuration, _undeleted) = (now - _writing!.At, undeleted);
+        _last = _last?.At > _writing.At ? _last : _writing;
         _writing = null;
         _failure = null;
     }
@@ -85,7 +90,7 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     }
 
     public BackupReport Report(TimeSpan now) => new(
-        CanWrite, _writing is not null, _last?.UnixMs ?? 0,
+        CanWrite && !IsStalled(now), _writing is not null && !IsStalled(now), _last?.UnixMs ?? 0,
         _last is null ? 0 : (long)Math.Ceiling((now - _last.At).TotalMilliseconds));
 
     public IEnumerable<Symptom> Symptoms(TimeSpan now)
@@ -95,6 +100,17 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
             {
                 Detail = _failure.Reason,
             };
+        else if (IsStalled(now))
+            yield return new(ProblemCode.BackupFailing, self, "The scheduled backup hangs, or is unusually slow.")
+            {
+                Advice = "Check the folder or the target of this node. Meanwhile another member writes, if one can.",
+            };
+        else if (_undeleted is not null)
+            yield return new(ProblemCode.BackupFailing, self, "The old backups cannot be deleted.")
+            {
+                Detail = _undeleted,
+                Advice = "Check the folder's permissions, before it fills up. The new backup is stored.",
+            };
         // A process that has just started knows only its own folder, until the others have answered.
         if (now - _servesSince > 2 * Round && now - (_last?.At ?? _servesSince) > Deadline)
             yield return new(ProblemCode.BackupOverdue, null, _last is null
@@ -102,6 +118,10 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
                 : "A backup is overdue. The last good one is from "
                     + $"{Numbering.TextOf(DateTimeOffset.FromUnixTimeMilliseconds(_last.UnixMs))}.");
     }
+
+    /// <summary>Whether the others should stop waiting for the backup that this process writes.</summary>
+    private bool IsStalled(TimeSpan now) =>
+        now - _writing?.At is { } taken && taken > Deadline - every && taken > 2 * _lastDuration;
 
     /// <summary>
     /// The leader writes, unless it lacks the schedule or a shard. Then the first member that can takes its place. If

@@ -18,7 +18,10 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
-    private bool _isBesideData;
+    private bool _isBesideData, _hasFailed;
+
+    /// <summary>Why the last backup could not delete the old ones, or null.</summary>
+    public string? Undeleted { get; private set; }
 
     private string Name => _set?.Name ?? group.Name;
 
@@ -36,9 +39,7 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
             return Task.FromResult<DateTimeOffset?>(null);
         DurableFile.MakeFolder(path, isPrivate: false);
         WarnIfBesideData();
-        var history = participants.History;
-        return Task.FromResult(Folder.LastTime(
-            group.Time.GetUtcNow(), record => (record.History?.Id, record.Snapshot.Configuration.Epoch) == history));
+        return Task.FromResult(Folder.LastTime(group.Time.GetUtcNow(), IsOfThisHistory));
     });
 
     /// <summary>Returns null when the backup is stored, or else the reason why it is not.</summary>
@@ -50,11 +51,13 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
         {
             // A hung disk ignores the token.
             var place = await Store(time, limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
+            _hasFailed = false;
             log.Info("A backup of {0} is verified, and stored as {1}", Name, place);
             return null;
         }
         catch (Exception failure)
         {
+            _hasFailed = true;
             var reason = late.IsCancellationRequested ? "it has not ended within raft.backup.timeout" : failure.Message;
             if (!stop.IsCancellationRequested)
                 log.Warning(
@@ -70,7 +73,7 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
             throw new InvalidOperationException(
                 $"no host with a schedule runs all shards, and this one lacks {ShardPlace.Names(missing)}. Add one "
                 + "host to all shards, for example as a learner, or schedule raft backup instead");
-        var path = await InBackground(() => Task.FromResult(Folder.Next(time))).ConfigureAwait(false);
+        var path = await InBackground(() => Task.FromResult(NextPath(time))).ConfigureAwait(false);
         using var file = await InBackground(
             () => Task.FromResult(new DurableFile.UnfinishedFile(path, replaces: false))).ConfigureAwait(false);
         var set = _set is null ? null : new SetBackup.Writer(file.Stream, Name, _set.Count);
@@ -112,16 +115,34 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
 
         file.Publish();
         WarnIfBesideData();                     // its volume may have been unmounted
+        DeleteOld(() => Folder.Trim(path));
+        return path;
+    }
+
+    /// <summary>After a failure the folder may be full, and the operator may have lowered the number to keep.</summary>
+    private string NextPath(DateTimeOffset time)
+    {
+        var path = Folder.Next(time);
+        if (_hasFailed && _settings.Folder is not null)
+            DeleteOld(() => Folder.TrimSurplus(IsOfThisHistory, Verify));
+        return path;
+    }
+
+    private bool IsOfThisHistory(LedgerSnapshot record) =>
+        (record.History?.Id, record.Snapshot.Configuration.Epoch) == participants.History;
+
+    private void DeleteOld(Action delete)
+    {
         try
         {
-            Folder.Trim(path);
+            delete();
+            Undeleted = null;
         }
-        catch (Exception kept) when (kept is IOException or UnauthorizedAccessException)
+        catch (Exception kept) when (kept is IOException or UnauthorizedAccessException or InvalidDataException)
         {
+            Undeleted = kept.Message;
             log.Warning("The old backups of {0} cannot be deleted, so check the folder: {1}", Name, kept.Message);
         }
-
-        return path;
     }
 
     private void WarnIfBesideData()

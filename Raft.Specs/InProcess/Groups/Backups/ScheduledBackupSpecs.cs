@@ -126,6 +126,26 @@ public sealed class ScheduledBackupSpecs : IDisposable
         void Stop(TestNode node, string shard) => cluster.Wait(cluster.Start(() => node.Group(shard).Stop()));
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void A_lower_number_to_keep_frees_room_while_backups_fail_if_the_latest_is_sound(bool isDamaged, int left)
+    {
+        using var ward = new Ward("crowded");
+        var fails = false;
+        var node = ward.Start(nodes: 1, hocon: Hocon, machine: _ => new Ward.Counter { LosesState = () => fails });
+        ward.Pass(100);
+        var before = Files;
+        if (isDamaged)
+            File.WriteAllBytes(before[1], File.ReadAllBytes(before[1])[..^1]);
+
+        fails = true;
+        ward.Restart(node, settings => settings with { Backups = settings.Backups with { Keep = 1 } });
+        ward.Pass(100);
+
+        Assert.Equal(before.TakeLast(left), Files);
+    }
+
     [Fact]
     public void A_schedule_needs_exactly_one_destination()
     {

@@ -56,7 +56,7 @@ public sealed class BackupScheduleSpecs
             name => name, name => (Schedule: new BackupSchedule(name, Seconds(Every)), AbleAt: random.Next(5, 25)));
         var begun = 0;
 
-        for (var now = 0; now < Every; now++)
+        for (var now = 0; now < Every / 2; now++)
         {
             foreach (var (name, (own, ableAt)) in hosts.Where(host => (now - host.Value.AbleAt) % Round == 0))
             {
@@ -84,6 +84,39 @@ public sealed class BackupScheduleSpecs
         }
 
         Assert.Equal([0, 5, 15, 35, 75, 155, 255, 355], tries);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_backup_that_hangs_names_its_node_and_another_one_writes(string leader)
+    {
+        var hung = new BackupSchedule(new("a"), Seconds(Every)) { CanWrite = true };
+        var other = new BackupSchedule(new("b"), Seconds(Every)) { CanWrite = true };
+        Assert.True(hung.TryBegin(default, 1, new("a")));
+
+        var begun = Enumerable.Range(0, Every).FirstOrDefault(now =>
+        {
+            other.BeginRound(Seconds(now));
+            other.Hear(new("a"), hung.Report(Seconds(now)));
+            return other.TryBegin(Seconds(now), 2, new(leader));
+        });
+
+        Assert.Equal((Every / 2) + 1, begun);
+        Assert.Equal(new NodeId("a"), Assert.Single(hung.Symptoms(Seconds(begun))).Member);
+    }
+
+    [Fact]
+    public void Backups_that_cannot_be_deleted_are_a_problem_until_the_next_one()
+    {
+        var schedule = new BackupSchedule(new("a"), Seconds(Every));
+        schedule.TryBegin(default, 1, new("a"));
+
+        schedule.Succeeded(Seconds(1), undeleted: "access denied");
+        Assert.Equal("access denied", Assert.Single(schedule.Symptoms(Seconds(1))).Detail);
+
+        schedule.Learn(2, Seconds(Every));
+        Assert.Empty(schedule.Symptoms(Seconds(Every)));
     }
 
     [Fact]
@@ -142,7 +175,7 @@ public sealed class BackupScheduleSpecs
                 return;
             }
 
-            _all[name].Succeeded();
+            _all[name].Succeeded(Seconds(_now));
             Good.Add(work.Began);
         }
 
