@@ -155,8 +155,9 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
 
         if (settings.HoldsEffects && machine is RaftMachine)
             system.Log.Warning(
-                "Group {0} runs no effects on {1}, because raft.hold-effects is on. They stay pending. Unless this is "
-                + "a drill, remove the setting and restart the node", group, settings.Node);
+                "Group {0} runs no effects on {1}, because {2} is on. They stay pending. Unless this is "
+                + "a drill, remove the setting and restart the node", group, settings.Node,
+                settings.IsDrill ? "raft.drill" : "raft.hold-effects");
         if (Driver.ImageCheck.SkipsRestoreOf(machine))
             system.Log.Info(
                 "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "

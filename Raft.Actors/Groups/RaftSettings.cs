@@ -38,6 +38,9 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>Whether the node leaves all effects pending while it leads.</summary>
     internal bool HoldsEffects { get; init; }
 
+    /// <summary>Whether it also holds the application's leader services and the scheduled backups.</summary>
+    internal bool IsDrill { get; init; }
+
     /// <summary>The memory that all groups of the process share.</summary>
     internal MemoryAmount Memory { get; init; } = new(MemoryPlans.HeapBytes);
 
@@ -106,7 +109,8 @@ public sealed record RaftSettings : NodeSettings
             HasStrictReadiness = read.Switch("strict-readiness"),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Backups = BackupSettings.Create(read, raft.GetString("backup.folder", "")),
-            HoldsEffects = read.Switch("hold-effects"),
+            HoldsEffects = read.Switch("hold-effects") || read.Switch("drill"),
+            IsDrill = read.Switch("drill"),
             Warnings = read.Warnings,
         };
     }

@@ -3,7 +3,7 @@ using Raft.Actors.Hosting;
 namespace Raft.AspNetCore;
 
 /// <summary>Creates the first key, and the next one before a key expires or after it is revoked.</summary>
-internal sealed class KeyRenewal(KeyRings rings, KeyRepository keys) : IRaftLeaderService
+internal sealed class KeyRenewal(KeyRings rings, KeyRepository keys) : IInternalLeaderService
 {
     // ASP.NET Core wants the next key days before it is used.
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);

@@ -27,7 +27,8 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
     /// <summary>Starts the actor if the node needs one.</summary>
     public static void StartFor(RaftGroup group)
     {
-        if (group.Link.Shard is { Index: > 0 })
+        if (group.Link.Shard is { Index: > 0 }
+            || (group.Settings.Backups.IsScheduled && Drill.Holds(group, "The schedule for backups")))
             return;
         if (group.Settings.Backups.IsScheduled)
             group.System.ActorOf(Props.Create(() => new BackupActor(group, BackupParticipants.Of(group))));

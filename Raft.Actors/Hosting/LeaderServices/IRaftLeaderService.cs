@@ -16,6 +16,9 @@ public interface IRaftLeaderService
     Task Run(RaftLeaderContext leader, CancellationToken cancel);
 }
 
+/// <summary>A service of the library that writes only to its own group, and so runs in a drill too.</summary>
+internal interface IInternalLeaderService : IRaftLeaderService;
+
 /// <summary>What an <see cref="IRaftLeaderService"/> leads.</summary>
 /// <param name="Group">This process's node. It has applied everything that earlier leaders have committed.</param>
 /// <param name="FencingToken">

@@ -11,14 +11,20 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
 {
     private const int MaxPauseSeconds = 30;
 
-    /// <summary>A run that lasts so long has recovered. One that needs so long to stop is stuck.</summary>
+    /// <summary>A run that needs so long to stop is stuck.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly ILoggingAdapter _log = Logging.GetLogger(group.System, typeof(LeaderJob));
+    private readonly FailedRuns _failed = new();
     private int _pauseSeconds;
 
+    /// <summary>Whether it is an <see cref="IInternalLeaderService"/>.</summary>
+    public bool IsInternal { get; init; }
+
     /// <summary>Ends when the token is cancelled or the node stops, and the last run has ended.</summary>
-    public Task Run(CancellationToken stop) => group.Leadership.RunOnThisNode(Lead, stop);
+    public Task Run(CancellationToken stop) => !IsInternal && Drill.Holds(group, $"The leader's service {name}")
+        ? Task.WhenAny(group.Stopped.WaitAsync(stop))
+        : group.Leadership.RunOnThisNode(Lead, stop);
 
     private async Task Lead(CancellationToken lost)
     {
@@ -47,6 +53,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
         var barrier = await group.Client.Barrier(group.Settings.AskTimeout, lost).ConfigureAwait(false);
         if (barrier is not ReadAnswer.Value applied || leading.IsCancellationRequested)
             return false;
+        var began = group.Time.GetTimestamp();
         try
         {
             await Watch(service(new RaftLeaderContext(group, applied.AppliedIndex), lost), lost).ConfigureAwait(false);
@@ -54,6 +61,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
         }
         catch (Exception failure) when (failure is not OperationCanceledException || !lost.IsCancellationRequested)
         {
+            _failed.Add(group.Time.GetElapsedTime(began));
             _log.Error(failure, "The service {0} has failed. It starts again on the leader of {1}", name, group.Name);
             group.Link.Health.Report(this, [Problem("fails") with { Detail = failure.Message }]);
             return false;
@@ -62,7 +70,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
 
     private async Task Watch(Task run, CancellationToken lost)
     {
-        await run.WaitAsync(Patience, group.Time, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await run.WaitAsync(_failed.Proof, group.Time, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!run.IsCompleted)
             Recover();
         await run.WaitAsync(lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -48,7 +48,7 @@ internal sealed class LeaderServiceHost<TService>(IServiceProvider services, str
             foreach (var node in Nodes.Where(one => !one.Stopped.IsCompleted))
             {
                 if (jobs.GetValueOrDefault(node.Name) is not { IsCompleted: false })
-                    jobs[node.Name] = new LeaderJob(node, typeof(TService).Name, RunInScope).Run(stoppingToken);
+                    jobs[node.Name] = JobOn(node).Run(stoppingToken);
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), stoppingToken)
@@ -57,6 +57,11 @@ internal sealed class LeaderServiceHost<TService>(IServiceProvider services, str
 
         await Task.WhenAll(jobs.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private LeaderJob JobOn(RaftGroup node) => new(node, typeof(TService).Name, RunInScope)
+    {
+        IsInternal = typeof(TService).IsAssignableTo(typeof(IInternalLeaderService)),
+    };
 
     // A service that blocks before its first await must not hold up its supervision.
     private Task RunInScope(RaftLeaderContext leader, CancellationToken cancel) => Task.Run(

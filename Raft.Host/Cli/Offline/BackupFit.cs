@@ -8,11 +8,11 @@ namespace Raft.Host.Cli;
 /// <summary>Judges whether an application's node can open a backup, as far as that shows without its code.</summary>
 internal static class BackupFit
 {
-    /// <summary>The advice for a backup whose state may act on the world.</summary>
-    public const string HoldEffects = "the state may have timers and effects, and a restored node runs those that are "
-        + "due. In a drill, start it with --raft:holdEffects=true (raft.hold-effects = on in HOCON), or it repeats "
-        + "production's payments and mails. That setting needs RaftAkka 0.5.0 in the application: check that the node "
-        + "logs \"runs no effects\"";
+    /// <summary>The advice for the backup of an application, which may act on the world.</summary>
+    public const string Drill = "a restored node runs the application's effects, leader services and scheduled "
+        + "backups. In a drill, start it with --raft:drill=true (raft.drill = on in HOCON), or it repeats production's "
+        + "payments and fences out its jobs. That needs RaftAkka 0.7.0 in the application. Earlier versions have at "
+        + "most raft.hold-effects, which holds only effects";
 
     /// <summary>Why the node certainly cannot open the backup, or null. It prints what it cannot know.</summary>
     /// <exception cref="InvalidDataException">
@@ -40,8 +40,7 @@ internal static class BackupFit
                 + "this with --set");
         Verb.WriteError(
             line, "only the application can check that it can read this state: watch the node's first start");
-        if (!isStore && !isJournal)
-            Verb.WriteError(line, HoldEffects);
+        Verb.WriteError(line, Drill);
         return null;
     }
 }

@@ -75,7 +75,7 @@ internal sealed class VerifyVerb : Verb
         foreach (var part in line.GetValue(_json) ? [] : set.Parts)
             WriteError(line, $"{part.Shard.Group} is {BackupOrigin.Of(part.Record)}");
         WriteError(line, OnlyChecksums);
-        WriteError(line, BackupFit.HoldEffects);
+        WriteError(line, BackupFit.Drill);
         return Task.FromResult(ExitCode.Done);
     }
 
@@ -90,8 +90,7 @@ internal sealed class VerifyVerb : Verb
             ["bytes"] = backup.Image.Length,
         });
         WriteError(line, OnlyChecksums);
-        if (!BackupContents.IsOfJournal(backup))
-            WriteError(line, BackupFit.HoldEffects);
+        WriteError(line, BackupFit.Drill);
         return Task.FromResult(ExitCode.Done);
     }
 

@@ -89,8 +89,7 @@ public sealed class GroupCommandSpecs
         Assert.Contains($"a valid backup of the embedded group {shop.Name}", verified.Output, StringComparison.Ordinal);
         Assert.Contains($"of the group {shop.Name}, and not of order", misspelt.Error, StringComparison.Ordinal);
         Assert.True(restored.Code == 0, restored.Error);
-        Assert.All([verified, restored], done => Assert.Equal(
-            !isJournal, done.Error.Contains("raft.hold-effects", StringComparison.Ordinal)));
+        Assert.All([verified, restored], done => Assert.Contains("raft.drill", done.Error, StringComparison.Ordinal));
         var items = (await shop.Json(isJournal ? "/v1/journal/ids" : "/v1/state?path=/ById"))["items"]!.AsArray();
         Assert.Equal("ana", $"{Assert.Single(items)![isJournal ? "id" : "key"]}");
     }

@@ -38,7 +38,7 @@ internal sealed class EffectRunner(
 
     private Symptom? Problem =>
         isHeld && _pendingWork.Effects.Count is > 0 and var held
-            ? new(ProblemCode.EffectsHeld, null, $"{Effects(held)} held, because raft.hold-effects is on.")
+            ? new(ProblemCode.EffectsHeld, null, $"{Effects(held)} held by raft.drill or raft.hold-effects.")
         : _effects.Problem is { } one
             ? new(ProblemCode.EffectsFailing, null, $"{Effects(_effects.Failing)} failing.") { Detail = one }
         : null;

@@ -54,6 +54,52 @@ public sealed class LeaderServiceSpecs
         Assert.Empty(ward.Leader.Group().Problems());
     }
 
+    [Fact]
+    public void A_service_that_always_times_out_is_one_lasting_problem()
+    {
+        using var ward = Start(
+            (leader, cancel) => Never().WaitAsync(TimeSpan.FromSeconds(45), leader.Group.Time, cancel));
+        ward.Pass(45);
+
+        for (var look = 0; look < 20; look++, ward.Pass(5))
+            Assert.Equal(ProblemCode.ServiceFailing, Assert.Single(ward.Leader.Group().Problems()).Code);
+    }
+
+    [Theory]
+    [InlineData(230, 100)]
+    [InlineData(230, 100, 0)]
+    [InlineData(600, 86_400)]
+    [InlineData(172_830, 86_400, 86_400)]
+    [InlineData(30, 86_400, 0)]
+    [InlineData(600, 0, 86_400)]
+    public void Only_repeated_slow_failures_need_a_long_run_as_proof(int proofSeconds, params int[] runSeconds)
+    {
+        var failed = new FailedRuns();
+
+        Array.ForEach(runSeconds, seconds => failed.Add(TimeSpan.FromSeconds(seconds)));
+
+        Assert.Equal(proofSeconds, failed.Proof.TotalSeconds);
+    }
+
+    [Theory]
+    [InlineData("drill", false, "is held by raft.drill")]
+    [InlineData("hold-effects", true, "is not held by raft.hold-effects")]
+    public void Only_a_drill_holds_services_and_backups_besides_the_effects(string setting, bool run, string warning)
+    {
+        using var folder = TempFolder.Create("drill");
+        var hasRun = false;
+        using var ward = Start(
+            (_, _) => Task.FromResult(hasRun = true),
+            $"raft {{ {setting} = on, backup {{ every = 8s, folder = \"{$"{folder}".WithSlashes()}\" }} }}");
+
+        ward.Pass(10);
+
+        Assert.Equal((run, run), (hasRun, Directory.GetFiles(folder).Length > 0));
+        Assert.True(ward.Leader.Group().Settings.HoldsEffects);
+        Assert.Equal(2 * 3, ward.Cluster.Log.Count(line => line.Contains(warning, StringComparison.Ordinal)));
+        Assert.Equal(run ? [] : [ProblemCode.EffectsHeld], ward.Leader.Group().Problems().Select(one => one.Code));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -96,10 +142,10 @@ public sealed class LeaderServiceSpecs
 
     private static Task Never() => new TaskCompletionSource().Task;
 
-    private static Ward Start(Func<RaftLeaderContext, CancellationToken, Task> service)
+    private static Ward Start(Func<RaftLeaderContext, CancellationToken, Task> service, string hocon = "")
     {
         var ward = new Ward("led");
-        ward.Start();
+        ward.Start(hocon: hocon);
         foreach (var node in ward.Running)
             _ = ward.Cluster.Start(() => new LeaderJob(node.Group(), "Billing", service).Run(default));
         ward.Pass(1);
