@@ -29,6 +29,11 @@ internal sealed class KeyRepository(HostedGroup node) : IXmlRepository
         }
     }
 
+    /// <summary>The latest date of a revocation of all keys, or null. It also hits keys created until then.</summary>
+    public DateTimeOffset? RevokedUntil => GetAllElements()
+        .Where(element => element.Name == "revocation" && (string?)element.Element("key")?.Attribute("id") == "*")
+        .Max(element => (DateTimeOffset?)element.Element("revocationDate"));
+
     public IReadOnlyCollection<XElement> GetAllElements() => [.. Seen.Select(text => XElement.Parse(text))];
 
     public void StoreElement(XElement element, string friendlyName)

@@ -36,6 +36,21 @@ internal sealed class KeyRings(IServiceProvider services, ServiceDescriptor stan
     /// <summary>Creates a key if ASP.NET Core's policy and the application's options ask for one.</summary>
     public void Renew() => Create(services.GetRequiredService<IOptions<KeyManagementOptions>>()).GetCurrentKeyRing();
 
+    /// <summary>Protects and unprotects a value with the key that a request would get, without any wait.</summary>
+    public bool CanProtect()
+    {
+        try
+        {
+            byte[] value = [1];
+            return Known()?.DefaultAuthenticatedEncryptor is { } key
+                && key.Decrypt(key.Encrypt(value, value), value) is [1];
+        }
+        catch (Exception unusable) when (unusable is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
     private IKeyRingProvider Create(IOptions<KeyManagementOptions> options) =>
         (IKeyRingProvider)ActivatorUtilities.CreateInstance(services, standard.ImplementationType!, options);
 

@@ -46,7 +46,7 @@ public static class RaftDataProtection
         services.AddSingleton(provider => new KeyRepository(provider.GetRequiredKeyedService<HostedGroup>(group)));
         services.AddSingleton(provider => new KeyRings(provider, standard));
         services.AddSingleton<IKeyRingProvider>(provider => provider.GetRequiredService<KeyRings>());
-        services.AddHostedService<KeySnapshots>().AddRaftLeaderService<KeyRenewal>(group);
+        services.AddHostedService<KeySnapshots>().AddHostedService<KeyCheck>().AddRaftLeaderService<KeyRenewal>(group);
         services.AddOptions<KeyManagementOptions>()
             .Configure<KeyRepository>((options, keys) => options.XmlRepository = keys);
         services.AddOptions<DataProtectionOptions>().PostConfigure<IServiceProvider>((options, provider) =>

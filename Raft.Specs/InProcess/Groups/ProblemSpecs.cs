@@ -24,7 +24,10 @@ public sealed class ProblemSpecs : IDisposable
     private readonly MetricsText _metrics = new(NodeMetrics.MeterName);
 
     public static TheoryData<string> Codes =>
-        [.. Enum.GetValues<ProblemCode>().Except(OfSets).Select(code => code.Name())];
+        [.. Enum.GetValues<ProblemCode>().Except(OfSets).Except(OfHosts).Select(code => code.Name())];
+
+    /// <summary>This needs a real host. The specs of Data Protection cause and cure it.</summary>
+    private static ProblemCode[] OfHosts => [ProblemCode.KeysUnusable];
 
     /// <summary>A group cannot have these. The specs and the simulation of placement cause and cure them.</summary>
     private static ProblemCode[] OfSets =>

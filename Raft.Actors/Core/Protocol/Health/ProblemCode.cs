@@ -50,6 +50,7 @@ internal enum ProblemCode
     EffectsUnrecorded,
     FailuresUnhandled,
     ServiceFailing,
+    KeysUnusable,
     BackupFailing,
     BackupOverdue,
     ClockDiffers,
@@ -77,7 +78,8 @@ internal static class ProblemCodes
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
-        or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused;
+        or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused
+        or ProblemCode.KeysUnusable;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted

@@ -144,6 +144,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "failures --dismiss"),
         ProblemCode.ServiceFailing => (
             "The log of that process has the exception. Remove its cause; the service starts again by itself.", null),
+        ProblemCode.KeysUnusable => (
+            "The leader of this group creates the next key by itself. If it does not, read its log.", null),
         ProblemCode.BackupFailing => (
             "Remove the cause; another try follows by itself. A folder needs room for one backup more than "
             + "raft.backup.keep.", null),

@@ -4,8 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.AspNetCore;
 
 namespace Raft.Specs.InProcess.AspNetCore.DataProtection;
@@ -42,10 +44,8 @@ public sealed class DataProtectionSpecs
     [Fact]
     public async Task An_encrypted_key_works_without_its_group_although_its_successor_is_due()
     {
-        using var key = RSA.Create(2048);
         var now = DateTimeOffset.UtcNow;
-        using var certificate = new CertificateRequest(
-            "CN=keys", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1).CreateSelfSigned(now, now.AddDays(1));
+        using var certificate = Certificate();
         await using var shop = await Shop(1, keys => keys.ProtectKeysWithCertificate(certificate)).Start();
         await Seen(shop, elements: 1, 0);
         var repository = shop[0].GetRequiredService<KeyRepository>();
@@ -56,6 +56,48 @@ public sealed class DataProtectionSpecs
 
         Assert.Equal("ana", Protector(shop, 0).Unprotect(Protector(shop, 0).Protect("ana")));
         Assert.All(repository.Seen, element => Assert.DoesNotContain("<masterKey", element));
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task After_a_revocation_from_a_fast_clock_the_leader_creates_one_key_that_works()
+    {
+        await using var shop = await Shop(1).Start();
+        await Seen(shop, elements: 1, 0);
+        var manager = shop[0].GetRequiredService<IKeyManager>();
+
+        manager.RevokeAllKeys(DateTimeOffset.UtcNow.AddSeconds(2));
+        await Seen(shop, elements: 3, 0);
+        Assert.Equal("ana", Protector(shop, 0).Unprotect(Protector(shop, 0).Protect("ana")));
+
+        manager.RevokeAllKeys(DateTimeOffset.UtcNow.AddDays(1));
+        await Wait.Until("the node reports it", () => ProblemOf(shop, 0)?.Contains("are revoked") == true);
+        Assert.Equal(2, manager.GetAllKeys().Count);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_node_with_only_a_renewed_certificate_says_so_and_works_with_both()
+    {
+        using X509Certificate2 former = Certificate(), next = Certificate();
+        X509Certificate2[] known = [former];
+        await using var shop = await Shop(
+            2, keys => keys.ProtectKeysWithCertificate(known[0]).UnprotectKeysWithAnyCertificate(known)).Start();
+        await Seen(shop, elements: 1, 0, 1);
+        var login = Protector(shop, 0).Protect("ana");
+
+        await Restart(next);
+        await Wait.Until("the node reports it", () => ProblemOf(shop, 1)?.Contains("cannot decrypt") == true);
+
+        await Restart(next, former);
+        Assert.Equal("ana", Protector(shop, 1).Unprotect(login));
+
+        async Task Restart(params X509Certificate2[] certificates)
+        {
+            await shop.Stop();
+            known = certificates;
+            await shop.Start(1);
+        }
     }
 
     [Fact]
@@ -97,6 +139,16 @@ public sealed class DataProtectionSpecs
             services.AddRaftGroup<Shipping>("orders", section);
         },
     };
+
+    private static X509Certificate2 Certificate()
+    {
+        using var key = RSA.Create(2048);
+        return new CertificateRequest("CN=keys", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            .CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
+    }
+
+    private static string? ProblemOf(ShopCluster shop, int node) => shop[node].GetRequiredService<KeyRepository>()
+        .Group!.Problems().FirstOrDefault(one => one.Code == ProblemCode.KeysUnusable)?.Symptom.Sentence;
 
     private static IDataProtector Protector(ShopCluster shop, int node) => shop[node].GetDataProtector("login");
 
