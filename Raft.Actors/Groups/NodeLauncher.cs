@@ -113,8 +113,18 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var group = new RaftGroup(system, recipe, own, client, client.OnlyOf(own, plan));
         guardian.Tell(ServicesOf(group, settings), ActorRefs.NoSender);
         latest.Value = own;                     // from now on the client prefers this node
+        WatchHandshakes(settings.Node, link, stopped.Task);
         _ = _foundingWarning.Watch(group);
         return group;
+    }
+
+    private void WatchHandshakes(NodeId node, NodeLink link, Task stopped)
+    {
+        var (watch, own) = (Remoting.PeerSecurity.Of(system).Handshakes, system.Provider.DefaultAddress);
+        watch?.Add(
+            node,
+            () => link.Members?.Members.Values.Select(one => (one.Node, RemotePeers.RootOf(one.Address, own))) ?? [],
+            symptoms => link.Health.Report(watch, symptoms), stopped);
     }
 
     private HostData ListData() => LocalGroups.ListData(RaftGroups.Get(system).All);

@@ -30,17 +30,23 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             var removed = others.Where(one => Is(one, ProblemCode.MemberRemoved)).Select(one => one.Member).ToHashSet();
             others.RemoveAll(one => Is(one, ProblemCode.NoLeader) && removed.Contains(one.Member));
             var explained = others
-                .Where(one => Is(one, ProblemCode.NodeStopped) || ProblemCodes.Find(one.Code)?.IsMismatch() == true)
+                .Where(one => Is(one, ProblemCode.NodeStopped) || Is(one, ProblemCode.CertificateRefused)
+                    || ProblemCodes.Find(one.Code)?.IsMismatch() == true)
                 .Select(one => one.Member).ToHashSet();
             return
             [
                 .. first.Where(one => !explained.Contains(one.Member)).Concat(others)
-                    .DistinctBy(one => (one.Code, one.Member)).OrderBy(one => one.Severity != "critical"),
+                    .DistinctBy(one => (one.Code, one.Member)).OrderBy(one => one.Severity != "critical")
+                    .Select(one => HasMajority ? one with { Remedy = Remedies.WithoutRecovery(one.Remedy) } : one),
             ];
 
             static bool Is(GroupProblemBody problem, ProblemCode code) => problem.Code == code.Name();
         }
     }
+
+    /// <summary>Whether most voters respond with their data, even if they cannot reach each other.</summary>
+    internal bool HasMajority =>
+        Latest is { LastIndex: > 0 } latest && VotersOf(latest) is var (all, down) && 2 * down.Count < all.Count;
 
     /// <summary>The node to ask for the problems of all members, or null if none has a list.</summary>
     internal NodeView? Collector => ByInformation.FirstOrDefault(status => status.Problems is not null) is { } best
@@ -118,6 +124,20 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
                 + $"Send {ProgramName.Typed} add to a member of the cluster.";
         if (latest is { LastIndex: 0, Problem: { } empty } && HasReasonToWait(latest))
             return empty;
+        var (voters, down) = VotersOf(latest);
+        var (up, needed) = (voters.Count - down.Count, (voters.Count / 2) + 1);
+        if (up >= needed && Problems.Any(one => ProblemCodes.Find(one.Code) == ProblemCode.CertificateRefused))
+            return $"No leader: {up} of {voters.Count} voters respond, but a certificate is refused. Correct that.";
+        return up < needed
+            ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "responds" : "respond")}, {needed} are needed. "
+                + $"Down: {string.Join(", ", down)}."
+            : $"No leader yet: {up} of {voters.Count} voters respond, so an election can succeed. "
+                + $"They reach each other at {string.Join(", ", Addresses(voters))}; if they have moved, see "
+                + $"{ProgramName.Typed} help move.";
+    }
+
+    private (HashSet<string> All, List<string> Down) VotersOf(StatusBody latest)
+    {
         var voters = latest.Peers.Where(peer => peer.Role != "learner").Select(peer => peer.Node).ToHashSet();
         var others = Nodes.SelectMany(node => node.Status?.Peers ?? []);
         if (!others.Any(peer => peer.Node == latest.Node && peer.Role == "learner"))
@@ -125,13 +145,7 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         var down = voters.Except(Nodes.Where(node => node.Status is not null).Select(node => node.Name!))
             .Union(VotersWithoutData)
             .Order(StringComparer.Ordinal).ToList();
-        var (up, needed) = (voters.Count - down.Count, (voters.Count / 2) + 1);
-        return up < needed
-            ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "responds" : "respond")}, {needed} are needed. "
-                + $"Down: {string.Join(", ", down)}."
-            : $"No leader yet: {up} of {voters.Count} voters respond, so an election can succeed. "
-                + $"They reach each other at {string.Join(", ", Addresses(voters))}; if they have moved, see "
-                + $"{ProgramName.Typed} help move.";
+        return (voters, down);
     }
 
     // A node's own address is in the lists of the others.

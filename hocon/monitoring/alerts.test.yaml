@@ -169,11 +169,13 @@ tests:
               summary: "No node responds to Prometheus"
               action: "Run raft status. If the nodes run, Prometheus has a wrong address, token or CA."
 
-  - name: One certificate expires in 20 days, and another in two years
+  - name: One certificate expires in 20 days, another in two years, and a third is fresh and lives for a day
     interval: 1m
     input_series:
       - { series: 'raft_certificate_expires_seconds{node="node-1",use="clients"}', values: "1728000-60x10" }
       - { series: 'raft_certificate_expires_seconds{node="node-1",use="authority"}', values: "63072000-60x10" }
+      - { series: 'raft_problems{node="node-1",code="certificate-expires"}', values: "1x10" }
+      - { series: 'raft_certificate_expires_seconds{node="node-2",use="peers"}', values: "86400-60x10" }
     alert_rule_test:
       - eval_time: 5m
         alertname: RaftCertificateExpires

@@ -119,7 +119,10 @@ groups:
           action: "Wait if it has just started. Otherwise check its processor and disk."
 
       - alert: RaftCertificateExpires
-        expr: raft_certificate_expires_seconds < 30 * 86400
+        # The node knows how long its certificates live, and reports nothing while a short-lived one is fresh.
+        expr: >-
+          raft_certificate_expires_seconds < 30 * 86400
+          and on (job, instance, node) raft_problems{code=~"certificate-.*"}
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -28,6 +28,9 @@ internal sealed class PeerHandshake(
     public delegate string? Judge(
         X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Address remote);
 
+    /// <summary>Returns what the files hold now. Null if the certificates never change.</summary>
+    public Func<(PemIdentity Own, Trust Nodes)>? Files { get; private init; }
+
     // Otherwise the node would download from any address that is written in a certificate.
     private static X509ChainPolicy Offline =>
         new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
@@ -50,7 +53,15 @@ internal sealed class PeerHandshake(
                 certificate, chain?.ChainPolicy.ExtraStore ?? [], nodes(), forServers: true, forClients: true);
             return problem is null ? null : $"that {problem}";
         },
-        section);
+        section)
+    {
+        Files = () => (identity(), nodes()),
+    };
+
+    /// <summary>Names a certificate for an operator. A stranger may have written it.</summary>
+    public static string NameOf(X509Certificate? certificate) => string.Concat(
+        $"{certificate?.Subject}, issued by {certificate?.Issuer}".Where(char.IsAscii).Where(one => one >= ' ')
+            .Take(200));
 
     /// <summary>Returns the encrypted stream, which owns the socket.</summary>
     /// <exception cref="ConnectException">The certificate of the other end is refused.</exception>
@@ -60,7 +71,7 @@ internal sealed class PeerHandshake(
     {
         network.Yields = true;
         var stream = new SslStream(network);
-        string? problem = null;
+        string? problem = null, shown = null;
         try
         {
             // A resumed session would skip the check of a certificate that is revoked by now.
@@ -95,7 +106,10 @@ internal sealed class PeerHandshake(
             {
                 log.Error("{0}:{1} shows a certificate {2}", remote.Host, remote.Port, problem);
                 throw new ConnectException(
-                    ConnectCause.Certificate, $"it shows a certificate {problem}. Check its {settings}");
+                    ConnectCause.Certificate, $"it shows a certificate {problem}. Check its {settings}")
+                {
+                    Refused = $"({shown}), which is one {problem}",
+                };
             }
 
             if (failure is AuthenticationException)
@@ -105,9 +119,12 @@ internal sealed class PeerHandshake(
             throw;
         }
 
-        bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
-            (!isClient && !isMutual)
-            || (problem = problemOf(certificate as X509Certificate2, chain, errors, remote)) is null;
+        bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        {
+            shown = NameOf(certificate);
+            return (!isClient && !isMutual)
+                || (problem = problemOf(certificate as X509Certificate2, chain, errors, remote)) is null;
+        }
     }
 
     private SslStreamCertificateContext OwnCertificate()

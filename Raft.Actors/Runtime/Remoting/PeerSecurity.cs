@@ -31,6 +31,9 @@ internal sealed class PeerSecurity
         _log = Logging.GetLogger(system, typeof(PeerSecurity));
     }
 
+    /// <summary>Set by a transport whose certificates can change; otherwise null.</summary>
+    public HandshakeWatch? Handshakes { get; set; }
+
     private Address Address => _system.Provider.DefaultAddress;
 
     public static PeerSecurity Of(ActorSystem system) => OfSystems.GetValue(system, one => new(one));

@@ -27,6 +27,7 @@ public class RaftTcpTransport : Transport
     private readonly SilentConnections _silent;
     private readonly AddressOwners _owners;
     private readonly PeerHandshake? _tls;
+    private readonly HandshakeWatch? _handshakes;
     private readonly ILoggingAdapter _log;
     private Address _local = null!;
     private Socket? _server;
@@ -49,6 +50,8 @@ public class RaftTcpTransport : Transport
         _tls = system.Settings.Setup.Get<PeerHandshake>().GetOrElse(null!) ?? PeerSecurity.Of(system).Follow(peers);
         if (_tls is null && config.GetBoolean("enable-ssl"))
             _tls = AkkaTls.Handshake(system, config.GetConfig("ssl"), _log);
+        if (_tls is { Files: not null })
+            PeerSecurity.Of(system).Handshakes = _handshakes = new(_sockets, _tls);
         (SchemeIdentifier, MaximumPayloadBytes) = (_tls is null ? "tcp" : "ssl.tcp", _sockets.FrameBytes);
     }
 
@@ -75,6 +78,7 @@ public class RaftTcpTransport : Transport
             _log.Info("The port for peers is bound to {0}. Its public address is {1}", bound, _local);
         var listener = new TaskCompletionSource<IAssociationEventListener>();
         _ = Accept(_server, listener.Task);
+        _ = _handshakes?.Run(() => _isStopped);
         return (_local, listener);
     }
 
@@ -102,7 +106,7 @@ public class RaftTcpTransport : Transport
                     (ConnectCause.Timeout, "the TLS handshake timed out. Check whether its process hangs"),
                 _ => (ConnectCause.Handshake, $"the handshake failed ({failure.Message}). {CheckOtherEnd}"),
             };
-            System.EventStream.Publish(new ConnectFailed(remoteAddress, cause, reason));
+            Report(new ConnectFailed(remoteAddress, cause, reason));
             throw new InvalidAssociationException($"{remoteAddress} cannot be reached: {reason}");
         }
     }
@@ -205,9 +209,16 @@ public class RaftTcpTransport : Transport
         {
             await opened.Closed;
             if (!hasGreeted && !_isStopped)
-                System.EventStream.Publish(new ConnectFailed(
+                Report(new ConnectFailed(
                     remote, ConnectCause.Handshake, $"{at} took the connection, and did not respond. {CheckOtherEnd}"));
         }
+    }
+
+    private void Report(ConnectFailed failed)
+    {
+        if (failed.Cause is ConnectCause.Certificate or ConnectCause.Handshake)
+            _handshakes?.Failed(failed.Remote);
+        System.EventStream.Publish(failed);
     }
 
     private PeerConnection Connection(

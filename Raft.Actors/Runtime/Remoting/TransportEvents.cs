@@ -31,6 +31,9 @@ internal enum ConnectCause
 internal sealed class ConnectException(ConnectCause cause, string message) : IOException(message)
 {
     public ConnectCause Cause => cause;
+
+    /// <summary>The certificate that this end has refused and why, as the end of a sentence; or null.</summary>
+    public string? Refused { get; init; }
 }
 
 /// <summary>On the event stream: an attempt to connect has failed.</summary>

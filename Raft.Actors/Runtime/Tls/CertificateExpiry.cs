@@ -68,7 +68,7 @@ internal sealed class CertificateExpiry : IDisposable
     {
         Read();
         var now = _clock.GetUtcNow();
-        foreach (var one in Latest.Where(one => one.End - now < NodeCertificate.Notice))
+        foreach (var one in Latest.Where(one => one.EndsSoon(now)))
             _warn($"{one.Name} {(one.End < now ? "expired" : "expires")} on {one.End:yyyy-MM-dd}. To renew it: "
                 + Renewal(one));
     }

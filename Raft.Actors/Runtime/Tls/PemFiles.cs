@@ -9,6 +9,7 @@ namespace Raft.Actors.Tls;
 internal static class PemFiles
 {
     private const string Begin = "-----BEGIN";
+    private const string Ed25519 = "1.3.101.112", Ed448 = "1.3.101.113";
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
     private const string ForClients = "1.3.6.1.5.5.7.3.2";
 
@@ -35,6 +36,8 @@ internal static class PemFiles
         }
         catch (Exception broken) when (broken is CryptographicException or ArgumentException)
         {
+            if (all[0].GetKeyAlgorithm() is Ed25519 or Ed448)
+                throw wrongCertificate("has an Ed25519 or Ed448 key, which .NET cannot use: choose ECDSA or RSA");
             throw wrongKey("holds no private key in PEM that belongs to the certificate");
         }
     }

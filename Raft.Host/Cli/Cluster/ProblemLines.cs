@@ -26,8 +26,8 @@ internal static class ProblemLines
             if (view.OtherAddress(node) is { } other)
                 yield return $"{node} has no data: {other}";
             else if (view.Nodes.All(one => one.Status?.Problems is null))
-                yield return $"{node} has no data. If its disk was lost, the others ignore it until you add it again. "
-                    + "If most disks were lost, see raft recover";
+                yield return $"{node} has no data. If its disk was lost, the others ignore it until you add it again"
+                    + (view.HasMajority ? "" : ". If most disks were lost, see raft recover");
         }
     }
 

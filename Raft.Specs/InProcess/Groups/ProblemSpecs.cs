@@ -115,6 +115,19 @@ public sealed class ProblemSpecs : IDisposable
     }
 
     [Fact]
+    public void Members_that_all_respond_without_a_leader_get_no_advice_to_recover()
+    {
+        using var ward = new Ward("separated");
+        ward.Start();
+        ward.Cluster.Nodes.ToList().ForEach(ward.Cluster.Isolate);
+        ward.Pass(10);
+
+        var problems = new GroupProblems(null).Of([.. ward.Running.Select(node => node.Group().KnownStatus())]);
+
+        Assert.DoesNotContain("recover", Assert.Single(problems).Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_stray_that_leads_itself_does_not_get_the_real_leader_blamed()
     {
         using var ward = new Ward("stray");

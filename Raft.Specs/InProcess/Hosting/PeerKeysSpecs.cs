@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -10,6 +12,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tls;
 using Raft.Specs.InProcess.Host.Security;
 using Raft.Specs.Tools.Fixtures;
 using Shop;
@@ -46,6 +49,63 @@ public sealed class PeerKeysSpecs : IDisposable
         // The node reads a changed file without a restart.
         File.Copy(both, ours.File, overwrite: true);
         Assert.Equal(8, await refused);
+    }
+
+    [CertificateTheory]
+    [InlineData(false, "this node refuses its certificate (CN=b")]
+    [InlineData(true, "it refuses this node's certificate (CN=renewed")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_new_CA_on_one_node_is_a_problem_before_any_restart(bool keepsOldCa, string named)
+    {
+        using Authority old = new(_folder), next = new(_folder, "next");
+        var (own, renewed, trusted) = (old.Sign("a"), next.Sign("renewed"), Path.Combine(_folder, "trusted.pem"));
+        var both = $"{File.ReadAllText(old.File)}\n{File.ReadAllText(next.File)}";
+        var member = $"members:b=127.0.0.1:{FreePort.Next()}";
+        File.Copy(old.File, trusted);
+        using var a = Node([.. Tls(own, trusted), member]);
+        using var b = Node([.. Tls(old.Sign("b"), old.File), member, "node=b", $"dataFolder={_folder}/other/b"]);
+        await Task.WhenAll(a.StartAsync(), b.StartAsync());
+        var group = a.Services.GetRequiredService<RaftGroup>();
+        await Wait.Until("they are connected", () => group.Link.Serving.IsReady);
+
+        File.WriteAllText(trusted, keepsOldCa ? both : File.ReadAllText(next.File));
+        File.Copy(renewed.Certificate, own.Certificate, overwrite: true);
+        File.Copy(renewed.Key, own.Key, overwrite: true);
+        await Wait.Until("it is reported", () => Problems().Contains(named, StringComparison.Ordinal), Problems);
+
+        Array.ForEach([old.File, trusted], file => File.WriteAllText(file, both));
+        await Wait.Until("it has ended", () => Problems().Length == 0, Problems);
+
+        string Problems() => string.Concat(group.Problems().Select(one => one.Symptom.Sentence));
+    }
+
+    [CertificateFact]
+    public void A_fresh_certificate_for_one_day_gets_no_warning()
+    {
+        var now = DateTimeOffset.UtcNow;
+        List<string> warnings = [];
+
+        using var expiry = new CertificateExpiry(
+            "fresh", () => [new("peers", now.AddDays(1)) { Start = now }], TimeProvider.System, warnings.Add);
+
+        Assert.Empty(warnings);
+    }
+
+    [CertificateFact]
+    public void An_Ed25519_certificate_is_refused_for_its_algorithm()
+    {
+        using var issuer = ECDsa.Create();
+        var (name, file) = (new X500DistinguishedName("CN=a"), Path.Combine(_folder, "ed.pem"));
+        var key = new PublicKey(new Oid("1.3.101.112"), null, new AsnEncodedData(new byte[32]));
+        using var certificate = new CertificateRequest(name, key, HashAlgorithmName.SHA256).Create(
+            name, X509SignatureGenerator.CreateForECDsa(issuer), DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow, [1]);
+        File.WriteAllText(file, certificate.ExportCertificatePem());
+
+        var wrong = Record.Exception(() => PemFiles.Identity(file, file, Wrong, Wrong));
+
+        Assert.Contains("Ed25519", wrong.Message, StringComparison.Ordinal);
+
+        static Exception Wrong(string problem) => new InvalidDataException(problem);
     }
 
     [CertificateFact]

@@ -35,6 +35,15 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     /// <param name="answers">The status of each node that has answered. There is at least one.</param>
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
     {
+        var voters = JudgesAmong(answers).MaxBy(one => one.LastIndex)!.Configuration.Voters;
+        var hasMajority = 2 * voters.Count(voter => answers.Any(one => one.Node == voter && one.LastIndex > 0))
+            > voters.Count;
+        return Collect(answers).ConvertAll(
+            problem => hasMajority ? problem with { Remedy = Remedies.WithoutRecovery(problem.Remedy) } : problem);
+    }
+
+    private List<GroupProblem> Collect(IReadOnlyList<NodeStatus> answers)
+    {
         var judges = JudgesAmong(answers);
         var all = answers.OrderBy(one => one.Role != NodeRole.Leader).SelectMany(one => Of(one).Where(
             problem => judges.Contains(one) || problem.Member == one.Node)).ToList();

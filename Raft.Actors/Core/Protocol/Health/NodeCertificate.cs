@@ -13,7 +13,7 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
     public const string ClientAuthority = "client-authority";
 
     /// <summary>How long before its end an operator hears of it.</summary>
-    public static readonly TimeSpan Notice = TimeSpan.FromDays(30);
+    private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
 
     /// <summary>When it becomes valid.</summary>
     public DateTimeOffset Start { get; init; }
@@ -45,6 +45,9 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
         _ => $"the node's certificate for {Use}",
     };
 
+    /// <summary>Tools renew a short-lived certificate after two thirds of its life, and that is no problem.</summary>
+    public bool EndsSoon(DateTimeOffset now) => End - now < Notice && End - now < (End - Start) / 4;
+
     /// <summary>What is wrong with it at a time, or null.</summary>
     public Symptom? SymptomAt(DateTimeOffset now, NodeId node)
     {
@@ -61,9 +64,7 @@ internal sealed record NodeCertificate(string Use, DateTimeOffset End)
                 Advice = "Correct the file at once, and before any restart. Until then the node uses what it has read "
                     + "before. If that is a revocation list, some revoked certificates may get in.",
             };
-        // Tools renew a short-lived certificate after two thirds of its life, and that is no problem.
-        var notice = (End - Start) / 4 < Notice ? (End - Start) / 4 : Notice;
-        return End - now < notice ? About(ProblemCode.CertificateExpires, $"expires on {Day(End)}") : null;
+        return EndsSoon(now) ? About(ProblemCode.CertificateExpires, $"expires on {Day(End)}") : null;
 
         Symptom About(ProblemCode code, string what) =>
             new(code, node, $"T{Name[1..]} {what.TrimEnd('.')}.") { Advice = Advice };

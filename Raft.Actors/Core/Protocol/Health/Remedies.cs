@@ -35,6 +35,10 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
 
     private string InCode => Group is null ? "" : " (or with Members.AddVoter)";
 
+    /// <summary>A remedy for a reader who knows that a majority responds with its data.</summary>
+    public static string WithoutRecovery(string remedy) =>
+        remedy.Replace($" {NoMajority}", "", StringComparison.Ordinal);
+
     /// <summary>Adds the cure to a symptom.</summary>
     public GroupProblem For(Symptom symptom)
     {

@@ -163,7 +163,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 ProblemCode.NoLeader, null,
                 "The shard has no leader that serves" + (silent.Count > 0 ? $", and lacks {Names(silent)}." : "."))
             {
-                Advice = $"Start the hosts that are down. {Remedies.NoMajority}",
+                Advice = 2 * silent.Union(emptied).Count(shard.Members.IsVoter) >= shard.Members.Voters.Count
+                    ? $"Start the hosts that are down. {Remedies.NoMajority}"
+                    : null,
             };
         if (HistoryRules.Candidates(shard).ToList() is [_, ..] restored)
             return new(

@@ -18,6 +18,21 @@ public sealed class ClusterViewSpecs
             "No leader: 1 of 3 voters responds, 2 are needed. Down: node-2, node-3.", view.WhyNoLeader());
     }
 
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(0, true)]
+    public void A_recovery_is_advised_only_if_no_majority_responds_with_its_data(long lastIndex, bool isAdvised)
+    {
+        // The nodes cannot reach each other, so each takes itself for the only one.
+        var problem = new GroupProblemBody("no-leader", "critical", null, "", $"Start them. {Remedies.NoMajority}");
+        var first = Answer("node-1", lastIndex: 7);
+
+        var view = new ClusterView(
+            [first with { Status = first.Status! with { Problems = [problem] } }, Answer("node-2", lastIndex)]);
+
+        Assert.Equal(isAdvised, Assert.Single(view.Problems).Remedy.Contains("recover", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_node_that_waits_for_its_members_is_not_a_voter()
     {
