@@ -88,6 +88,8 @@ internal sealed class RaftJournal : AsyncWriteJournal
     /// </remarks>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        using var caller = Writers.CalledBy(
+            message is WriteMessages write && Sender.IsNobody() ? write.PersistentActor : Sender);
         if (message is not ReplayMessages replay)
             return base.AroundReceive(receive, message);
         _recovery.Value = _journal.Writers.Replays(Writers.Caller, replay.PersistenceId);

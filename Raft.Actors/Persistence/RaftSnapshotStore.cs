@@ -62,6 +62,12 @@ internal sealed class RaftSnapshotStore(Config config) : SnapshotStore
             _payloads.Write(snapshot).Write().Written);
     }
 
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        using var caller = Writers.CalledBy(Sender);
+        return base.AroundReceive(receive, message);
+    }
+
     protected override bool ReceivePluginInternal(object message) =>
         (_failed = (message as SaveSnapshotFailure)?.Metadata) is not null;
 

@@ -30,11 +30,28 @@ internal sealed class Writer(string id, long knownAt)
 /// </summary>
 internal sealed class Writers
 {
+    private static readonly AsyncLocal<IActorRef?> Sender = new();
+
     private readonly ConditionalWeakTable<IActorRef, Writer> _recovered = [];
     private readonly ConditionalWeakTable<IActorRef, Begun> _loaded = [];
 
-    /// <summary>In a plug-in, before its first <c>await</c>: the actor whose request it handles.</summary>
-    public static IActorRef? Caller => ActorCell.GetCurrentSenderOrNoSender();
+    /// <summary>In a plug-in: the actor whose request it handles.</summary>
+    /// <exception cref="RaftJournalException">It is unknown, so nothing could stop an outdated actor.</exception>
+    public static IActorRef Caller => Sender.Value ?? throw new RaftJournalException(
+        JournalProblem.Refused,
+        "Akka.Persistence has called the journal without the actor that sent the request, so the journal cannot stop "
+        + "an outdated writer. Use a version of Akka.NET that this version of RaftAkka is tested with");
+
+    /// <summary>
+    /// Sets <see cref="Caller"/> while a plug-in handles a message. It goes with the execution context, so it also
+    /// reaches a call that Akka makes after an <c>await</c>, outside the actor.
+    /// </summary>
+    public static CallerScope CalledBy(IActorRef sender)
+    {
+        var scope = new CallerScope(Sender.Value);
+        Sender.Value = sender;
+        return scope;
+    }
 
     /// <summary>Returns null if the actor has not recovered with this id.</summary>
     public Writer? Of(IActorRef? actor, string id) =>
@@ -57,6 +74,12 @@ internal sealed class Writers
         var hasEvents = highest.End > 0 || recovery.Loaded > 0;
         if (actor is not null)
             _recovered.AddOrUpdate(actor, new Writer(id, hasEvents ? recovery.KnownAt : 0) { Highest = highest.End });
+    }
+
+    /// <summary>Ends <see cref="CalledBy"/>.</summary>
+    public readonly struct CallerScope(IActorRef? outer) : IDisposable
+    {
+        public void Dispose() => Sender.Value = outer;
     }
 
     private sealed record Begun(string Id, RecoveryReads Reads);
