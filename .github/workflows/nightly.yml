@@ -13,7 +13,7 @@ permissions:
 jobs:
   run:
     name: ${{ matrix.name }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 330
     strategy:
       fail-fast: false
@@ -84,7 +84,7 @@ jobs:
           - name: Patroni
             verb: test PatroniSpecs
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           # The released versions are built from the history.
           fetch-depth: 0
@@ -107,17 +107,17 @@ jobs:
           NewestAkka: ${{ matrix.newest }}
       - name: Keep the history
         if: failure() && hashFiles('history.jsonl') != ''
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: history-${{ strategy.job-index }}
           path: history.jsonl
 
   wine:
     name: the quick specs as Windows programs
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: ./.github/actions/as-root
         with:
           command: .ci/wine --quick
