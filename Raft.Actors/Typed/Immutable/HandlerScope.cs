@@ -25,6 +25,9 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     public HandlerScope(MachineCore machine, object state, PendingWork work, CommandContext? context) =>
         (_machine, State, PendingWork, _context, Current) = (machine, state, work, context, this);
 
+    /// <summary>Whether this thread runs the handler of a command.</summary>
+    public static bool IsInCommand => Current is HandlerScope { _context: not null };
+
     public object State { get; set; }
 
     public PendingWork PendingWork { get; set; }

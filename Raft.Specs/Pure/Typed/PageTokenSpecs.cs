@@ -9,6 +9,8 @@ namespace Raft.Specs.Pure.Typed;
 /// <summary>A token comes back from a browser, perhaps much later, and perhaps changed.</summary>
 public sealed class PageTokenSpecs
 {
+    private static readonly RaftSet<string> Teams = ["team.a", "team.b"];
+
     private static readonly RaftMap<int, Mail> Mails =
         new(Enumerable.Range(0, 9).Select(id => KeyValuePair.Create(id, new Mail($"{id / 3}", $"{id / 3}"))));
 
@@ -34,6 +36,30 @@ public sealed class PageTokenSpecs
         Assert.Throws<InvalidPageTokenException>(() => Mails.Seek(mail => mail.To).At("2").Page(1, token));
         Assert.Throws<InvalidPageTokenException>(() => Mails.Seek().Page(1, token));
         Assert.Throws<InvalidPageTokenException>(() => new RaftMap<long, Mail>([]).Seek(one => one.To).Page(1, token));
+    }
+
+    [Theory]
+    [InlineData("team.", "team")]
+    [InlineData("team", "team.")]
+    [InlineData("", "team")]
+    public void A_token_fits_no_other_prefix_but_one_that_names_none_stays_valid(string own, string other)
+    {
+        var names = Teams.Seek();
+        var token = names.StartingWith(own).Page(1).Next;
+
+        Assert.Equal(["team.b"], names.StartingWith(own).Page(1, token).Items);
+        Assert.Throws<InvalidPageTokenException>(() => names.StartingWith(other).Page(1, token));
+        Assert.Equal(["team.b"], names.StartingWith(own).Page(1, names.Page(1).Next).Items);
+    }
+
+    [Fact]
+    public void A_command_gets_the_token_that_it_always_got()
+    {
+        var plain = Teams.Seek().Page(1).Next;
+
+        using var command = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, default(CommandContext));
+
+        Assert.Equal(plain, Teams.Seek().StartingWith("team").Page(1).Next);
     }
 
     [Fact]

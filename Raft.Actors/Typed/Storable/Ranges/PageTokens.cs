@@ -14,6 +14,10 @@ namespace Raft.Actors.Machines;
 /// also covers the shape of the key, the index and the direction, so a token fits no other order. Anyone can forge
 /// one, which only selects another start within the range. Tokens outlive upgrades, so the format never changes.
 /// </summary>
+/// <remarks>
+/// A position can lie within two prefixes, which then differ in length. So a token has the length of its prefix, in
+/// binary digits of white space after its first text. Readers that do not know of it take that for part of the JSON.
+/// </remarks>
 /// <param name="index">The indexed members, or none for the order of the keys.</param>
 internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
 {
@@ -24,17 +28,18 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
     private readonly uint _order =
         Crc32C.Of(Encoding.UTF8.GetBytes($"{string.Join(',', index.Select(NameOf))}:{ShapeOf(typeof(TPosition))}"));
 
-    public string Write(TPosition position, bool isDescending)
+    public string Write(TPosition position, bool isDescending, int? prefixLength = null)
     {
         var body = new CompactWriter();
-        WriteValue(body, typeof(TPosition), position);
+        var mark = MarkOf(prefixLength);
+        WriteValue(body, typeof(TPosition), position, ref mark);
         byte[] token = [.. new byte[ChecksumBytes], .. body.Written.Span];
         BinaryPrimitives.WriteUInt32LittleEndian(token, ChecksumOf(body.Written.Span, isDescending));
         return Base64Url.EncodeToString(token);
     }
 
     /// <exception cref="InvalidPageTokenException">The token is not one of this order.</exception>
-    public TPosition Read(string token, bool isDescending)
+    public TPosition Read(string token, bool isDescending, int? prefixLength = null)
     {
         var bytes = new byte[Base64Url.GetMaxDecodedLength(token.Length)];
         if (Base64Url.DecodeFromChars(token, bytes, out _, out var length) != OperationStatus.Done
@@ -44,8 +49,20 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(body.Span, isDescending))
             throw new InvalidPageTokenException();
         var reader = new CompactReader(body);
-        var position = ReadValue(ref reader, typeof(TPosition));
+        var position = ReadValue(ref reader, typeof(TPosition), MarkOf(prefixLength));
         return reader.Complete ? (TPosition)position! : throw new InvalidPageTokenException();
+    }
+
+    /// <summary>Null in a command, which must keep the results that it had in earlier versions.</summary>
+    private static byte[]? MarkOf(int? prefixLength) => HandlerScope.IsInCommand ? null
+        : [.. $"{prefixLength:b}".Select(digit => (byte)(digit == '0' ? ' ' : '\t'))];
+
+    private static ReadOnlyMemory<byte> Checked(ReadOnlyMemory<byte> json, byte[]? mark)
+    {
+        var found = json.Span[json.Span.TrimEnd(" \t"u8).Length..];
+        return mark is null || found.IsEmpty || found.SequenceEqual(mark)
+            ? json
+            : throw new InvalidPageTokenException();
     }
 
     // A release may rename a type, and a property if it keeps the stored name.
@@ -64,7 +81,7 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
     }
 
     // Like KeyOrder, this goes by a record's fields. Its JSON could need a converter that only the machine knows.
-    private static void WriteValue(CompactWriter to, Type type, object? value)
+    private static void WriteValue(CompactWriter to, Type type, object? value, ref byte[]? mark)
     {
         to.Flag(value is not null);
         if (value is null)
@@ -74,25 +91,31 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
         {
             var json = new ArrayBufferWriter<byte>();
             JsonFormat.OfStorable(null).Write(value, type, json);
+            if (value is string)
+            {
+                json.Write(mark);
+                mark = null;
+            }
+
             to.Blob(json.WrittenSpan);
             return;
         }
 
         foreach (var (field, _, _) in StoredRecord.Of(type).Members)
-            WriteValue(to, field.FieldType, field.GetValue(value));
+            WriteValue(to, field.FieldType, field.GetValue(value), ref mark);
     }
 
-    private static object? ReadValue(ref CompactReader from, Type type)
+    private static object? ReadValue(ref CompactReader from, Type type, byte[]? mark)
     {
         if (!from.Flag())
             return JsonContracts.ZeroOf(type) is null ? null : throw new InvalidPageTokenException();
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (StorableTypes.IsAtom(type))
-            return JsonFormat.OfStorable(null).Read("", from.Blob(), type).Value
+            return JsonFormat.OfStorable(null).Read("", Checked(from.Blob(), mark), type).Value
                 ?? throw new InvalidPageTokenException();
         var value = RuntimeHelpers.GetUninitializedObject(type);
         foreach (var (field, _, _) in StoredRecord.Of(type).Members)
-            field.SetValue(value, ReadValue(ref from, field.FieldType));
+            field.SetValue(value, ReadValue(ref from, field.FieldType, mark));
         return value;
     }
 

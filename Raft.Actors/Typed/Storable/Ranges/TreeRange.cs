@@ -17,6 +17,8 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
 
     private bool IsDescending { get; init; }
 
+    private int? PrefixLength { get; init; }
+
     /// <summary>The public form of this range, whose bounds apply to a part of the position.</summary>
     public RaftRange<TKey, TItem> By<TKey>(Func<TPosition, TKey> keyOf) => new Keyed<TKey>(this, keyOf);
 
@@ -30,13 +32,13 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPageSize);
         var sideOf = string.IsNullOrEmpty(token) ? SideOf : Narrow(SideOf, Beyond(token));
         var found = Tree.Items(sideOf, IsDescending).Take(size + 1).ToList();
-        var next = found.Count > size ? Tokens.Write(found[size - 1].Key, IsDescending) : null;
+        var next = found.Count > size ? Tokens.Write(found[size - 1].Key, IsDescending, PrefixLength) : null;
         return new(new(found.Take(size).Select(entry => ItemOf(entry.Key, entry.Value))), next);
     }
 
     private Func<TPosition, int> Beyond(string token)
     {
-        var last = Tokens.Read(token, IsDescending);
+        var last = Tokens.Read(token, IsDescending, PrefixLength);
         if (SideOfList(last) != 0)
             throw new InvalidPageTokenException();
         var order = KeyOrder.Of<TPosition>();
@@ -62,6 +64,9 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
             {
                 SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))),
                 SideOfList = Narrow(range.SideOfList, position => sideOf(keyOf(position))),
+                PrefixLength = bound is (BoundKind.StartingWith, string prefix, _)
+                    ? Math.Max(prefix.Length, range.PrefixLength ?? 0)
+                    : range.PrefixLength,
             };
             return matching.By(position => restOf(keyOf(position)));
         }
