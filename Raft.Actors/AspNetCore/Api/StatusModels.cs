@@ -173,4 +173,14 @@ public sealed record ProblemBody(
     /// <summary>The name of the kind of problem, for programs.</summary>
     [JsonPropertyOrder(-1)]
     public string Type => "urn:raft:problem:" + Title.ToLowerInvariant().Replace(' ', '-');
+
+    /// <summary>
+    /// For a refused bootstrap: <c>alreadyBootstrapped</c>, <c>tooEarly</c> or <c>needsOperator</c>. Otherwise absent.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Reason { get; init; }
+
+    /// <summary>For a refused bootstrap: the command with which the detail ends, if it advises one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Command { get; init; }
 }

@@ -38,7 +38,12 @@ internal static class BootstrapApi
         }
         catch (BootstrapRefusedException refused)
         {
-            await Problems.Conflict(context, $"Nothing was founded. {refused.Message}");
+            var detail = $"Nothing was founded. {refused.Message}";
+            await Problems.Write(context, new("Refused", StatusCodes.Status409Conflict, detail)
+            {
+                Reason = System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName($"{refused.Reason}"),
+                Command = refused.Command,
+            });
         }
         catch (TimeoutException late)
         {

@@ -28,6 +28,12 @@ internal sealed class BootstrapRequest(
     /// <summary>Why the order was refused, or null. A refused order has changed nothing.</summary>
     public string? Refusal { get; private set; }
 
+    /// <inheritdoc cref="FoundingCheck.Command"/>
+    public string? Command { get; private set; }
+
+    /// <summary>The kind of the <see cref="Refusal"/>.</summary>
+    public BootstrapRefusal Reason { get; private set; }
+
     /// <summary>The groups and their hosts, once the order has succeeded.</summary>
     public BootstrapResult? Result { get; private set; }
 
@@ -50,7 +56,7 @@ internal sealed class BootstrapRequest(
         yield return listing;
 
         var check = new FoundingCheck(groups, only, statuses, listing.AnswersOf<HostData>());
-        Refusal = check.Refusal();
+        (Refusal, Command, Reason) = (check.Refusal(), check.Command, check.Reason());
         if (Refusal is not null)
             yield break;
         foreach (var round in isDryRun ? [] : Found(check.Chosen(), statuses))

@@ -20,6 +20,9 @@ internal sealed class FoundingCheck(
 
     private const int MostNamed = 5, MostInCommand = 50;
 
+    /// <summary>The command with which the <see cref="Refusal"/> has ended, or null.</summary>
+    public string? Command { get; private set; }
+
     /// <summary>The groups to found.</summary>
     public List<KnownGroup> Chosen() => only.Count == 0 ? [.. groups] : [.. only.SelectMany(Named).Distinct()];
 
@@ -28,9 +31,24 @@ internal sealed class FoundingCheck(
     {
         if (only.FirstOrDefault(name => Named(name).Count == 0) is { } unknown)
             return $"This process has no group, set or shard '{unknown}'. It has {Some(NamesOf(groups))}.";
-        return (only.Count == 0 ? AnyData() : only.Select(DataOfSet).OfType<string>().FirstOrDefault())
+        return EarlierData()
             ?? Chosen().Select(WhyNotNew).OfType<string>().FirstOrDefault()
             ?? UnlistedHost();
+    }
+
+    /// <summary>The kind of the <see cref="Refusal"/>, if there is one.</summary>
+    public BootstrapRefusal Reason()
+    {
+        var chosen = Chosen();
+        if (only.Any(name => Named(name).Count == 0))
+            return BootstrapRefusal.NeedsOperator;
+        if (chosen.TrueForAll(HasHistory))
+            return BootstrapRefusal.AlreadyBootstrapped;
+        var isLasting = EarlierData() is not null
+            || chosen.Exists(group => HasHistory(group) || group.IsObstacleLasting || NeedsNaming(group));
+        var waits = UnlistedHost() is not null
+            || chosen.Exists(group => group.Obstacle is not null || !group.Nodes.All(statuses.ContainsKey));
+        return waits && !isLasting ? BootstrapRefusal.TooEarly : BootstrapRefusal.NeedsOperator;
     }
 
     /// <summary>What the order founds, and where.</summary>
@@ -80,6 +98,11 @@ internal sealed class FoundingCheck(
     private KnownNode? HolderOfShard(string set) =>
         data.Keys.FirstOrDefault(host => data[host].Groups.Any(name => ShardPlace.Of(name)?.Name == set));
 
+    private string Advise(IEnumerable<string> names) => Command = OrderForSome + string.Join(',', names);
+
+    private string? EarlierData() =>
+        only.Count == 0 ? AnyData() : only.Select(DataOfSet).OfType<string>().FirstOrDefault();
+
     private string? AnyData()
     {
         if (data.Keys.FirstOrDefault(host => data[host].Groups.Count > 0) is not { } holder)
@@ -90,7 +113,7 @@ internal sealed class FoundingCheck(
             ? $"{finding} There is nothing to found. If a node does not serve, raft status says why."
             : $"{finding} No data of {Some(unfounded)} was found. If there ever was any, check the data folders, or "
                 + "restore a backup. Only for what a release has added, or an interrupted order has left: "
-                + $"{OrderForSome}{string.Join(',', unfounded.Take(MostInCommand))}";
+                + Advise(unfounded.Take(MostInCommand));
     }
 
     private string? DataOfSet(string name) =>
@@ -104,9 +127,11 @@ internal sealed class FoundingCheck(
         : group.Obstacle ?? WhyNamed(group)
             ?? group.Nodes.Select(node => WhyNotEmpty(group, node)).OfType<string>().FirstOrDefault();
 
-    private string? WhyNamed(KnownGroup group) => group.HasExisted && !only.Contains(group.Name)
+    private bool NeedsNaming(KnownGroup group) => group.HasExisted && !only.Contains(group.Name);
+
+    private string? WhyNamed(KnownGroup group) => NeedsNaming(group)
         ? $"The shard {group.Name} has had data, which no host has now. Restore it. Only to give that data up, and "
-            + $"begin empty: {OrderForSome}{group.Name}"
+            + $"begin empty: {Advise([group.Name])}"
         : null;
 
     private string? WhyNotEmpty(KnownGroup group, KnownNode node) => statuses.GetValueOrDefault(node) switch

@@ -22,6 +22,9 @@ internal sealed record KnownGroup(string Name, string? Set, string ClusterId, IR
     /// <summary>Why this process cannot found it now and what to do, as sentences; or null.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>Whether the obstacle stays when all members have started.</summary>
+    public bool IsObstacleLasting { get; init; }
+
     /// <summary>
     /// A placed shard. Any host may have it, also one that Akka.Cluster has removed or does not know.
     /// </summary>

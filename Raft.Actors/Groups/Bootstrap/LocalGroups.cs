@@ -13,7 +13,11 @@ internal static class LocalGroups
     {
         var known = new KnownGroup(group.Name, group.Link.Shard?.Name, group.Settings.ClusterId, []);
         if (group.Own.EndedBecause is { } ended && !group.Link.IsReleased)
-            return known with { Obstacle = $"The group {group.Name} does not run here, because {ended.TrimEnd('.')}." };
+            return known with
+            {
+                Obstacle = $"The group {group.Name} does not run here, because {ended.TrimEnd('.')}.",
+                IsObstacleLasting = true,
+            };
         if (group.Placed is { } placed)
             return WithPlacedHosts(known, group, placed);
         if (HasHistory(group) && group.Link.Members is { } members && members.IsMember(group.Settings.Node))
@@ -25,6 +29,7 @@ internal static class LocalGroups
         {
             Nodes = KnownNode.AllOf(group.Name, listed),
             Listed = listed,
+            IsObstacleLasting = listed.Members.IsEmpty,
             Obstacle = listed.Members.IsEmpty
                 ? $"This node only joins {group.Name}. Give the order to one with raft.members and without raft.join."
                 : null,

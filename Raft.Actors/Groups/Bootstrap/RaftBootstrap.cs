@@ -42,11 +42,13 @@ public static class RaftBootstrap
         if (all is not [var first, ..])
             throw new BootstrapRefusedException(NoGroup);
         var order = new BootstrapRequest(all.ConvertAll(LocalGroups.Describe), only ?? [], dryRun);
+        var backups = await EarlierBackups.Find(all).ConfigureAwait(false);
         await CarryOut(order, all.ToDictionary(group => group.Name), first.Time, limit, cancel).ConfigureAwait(false);
-        var result = order.Result ?? throw new BootstrapRefusedException(order.Refusal);
+        var result = order.Result
+            ?? throw new BootstrapRefusedException(order.Refusal) { Reason = order.Reason, Command = order.Command };
         if (!dryRun)
             first.System.Log.Info("An operator's order has founded {0}", FoundingCheck.Some(result.Groups));
-        return result;
+        return result with { Warning = EarlierBackups.Warning(backups, result.Groups) };
     }
 
     private static async Task CarryOut(
@@ -85,7 +87,11 @@ public static class RaftBootstrap
 /// <summary>What <see cref="RaftBootstrap.Run"/> has founded, or would found.</summary>
 /// <param name="Groups">The groups. The name of a set stands for all its shards.</param>
 /// <param name="Hosts">The processes that were asked.</param>
-public sealed record BootstrapResult(IReadOnlyList<string> Groups, IReadOnlyList<BootstrapHost> Hosts);
+public sealed record BootstrapResult(IReadOnlyList<string> Groups, IReadOnlyList<BootstrapHost> Hosts)
+{
+    /// <summary>Says that this process has backups of the groups, so they may not be new; otherwise null.</summary>
+    public string? Warning { get; init; }
+}
 
 /// <summary>A process, as the order has found it.</summary>
 /// <param name="Node">The name of its node.</param>
@@ -97,4 +103,24 @@ public sealed record BootstrapHost(
 
 /// <summary>The order to found groups was refused, and has changed nothing.</summary>
 /// <param name="message">The reason, and what to do.</param>
-public sealed class BootstrapRefusedException(string? message) : InvalidOperationException(message);
+public sealed class BootstrapRefusedException(string? message) : InvalidOperationException(message)
+{
+    /// <summary>The kind of the refusal, for scripts.</summary>
+    public BootstrapRefusal Reason { get; init; }
+
+    /// <inheritdoc cref="FoundingCheck.Command"/>
+    internal string? Command { get; init; }
+}
+
+/// <summary>Why an order to found groups was refused.</summary>
+public enum BootstrapRefusal
+{
+    /// <summary>A setting is wrong, or only some of the data exists. Read the message.</summary>
+    NeedsOperator,
+
+    /// <summary>A member has not started or joined yet. The same order may succeed later.</summary>
+    TooEarly,
+
+    /// <summary>All groups of the order exist, so there is nothing to do.</summary>
+    AlreadyBootstrapped,
+}

@@ -55,6 +55,8 @@ internal sealed class BootstrapVerb : ClientVerb
             WriteError(line, $"{host.Node} at {host.Address} has {data} in {string.Join(", ", host.Folders)}");
         }
 
+        if (plan.Warning is { } warning)
+            WriteError(line, $"warning: {warning}");
         if (line.GetValue(_dryRun))
             return Report(line, check, output => output.WriteLine($"would found {groups}"));
         if (line.GetValue(_only) is not null && !line.GetValue(_yes))
@@ -73,7 +75,11 @@ internal sealed class BootstrapVerb : ClientVerb
     /// <summary>Completes the command at the end of a refusal, so that it reaches the same cluster.</summary>
     private HttpAnswer WithOptions(ParseResult line, HttpAnswer refusal)
     {
-        if (!refusal.Problem.Detail.Contains(FoundingCheck.OrderForSome, StringComparison.Ordinal))
+        // A node of 0.6.0 gives neither a reason nor a command, so only its text tells.
+        var hasCommand = refusal.Problem.Reason is null
+            ? refusal.Problem.Detail.Contains(FoundingCheck.OrderForSome, StringComparison.Ordinal)
+            : refusal.Problem.Command is not null;
+        if (!hasCommand)
             return refusal;
         var options = (GivenNodes(line) is { } nodes ? $" --nodes {nodes}" : "") + GivenAccess(line);
         return refusal with { Problem = refusal.Problem with { Detail = refusal.Problem.Detail + options } };

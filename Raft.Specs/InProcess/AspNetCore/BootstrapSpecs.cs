@@ -40,6 +40,9 @@ public sealed class BootstrapSpecs : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(HealthStatus.Healthy, await Health(0, "live"));
         Assert.Equal(HealthStatus.Unhealthy, await Health(0, "ready"));
         Assert.Equal(["orders"], (await RaftBootstrap.Run(Groups(1), timeout: Wait.Limit)).Groups);
+        var again = await Bootstrap("--json");
+        Assert.Equal(1, again.Code);
+        Assert.Contains("\"reason\":\"alreadyBootstrapped\"", again.Error);
 
         _release = ["orders", "bank", "journal"];
         foreach (var host in Hosts)

@@ -147,6 +147,24 @@ public sealed class ScheduledBackupSpecs : IDisposable
     }
 
     [Fact]
+    public void The_order_to_found_a_group_warns_of_its_backups()
+    {
+        using (var lost = new Ward("refounded"))
+        {
+            lost.Start(nodes: 1, hocon: Hocon);
+            lost.Pass(20);
+        }
+
+        using var empty = new Ward("refounded");
+        empty.Boot(nodes: 1, hocon: $"{Hocon}\nraft.founders = none");
+
+        var plan = empty.Cluster.Wait(
+            empty.Cluster.Start(() => RaftBootstrap.Run(RaftGroups.Get(empty.Cluster.Nodes[0].System), dryRun: true)));
+
+        Assert.Contains("has backups of refounded", plan.Warning);
+    }
+
+    [Fact]
     public void A_schedule_needs_exactly_one_destination()
     {
         using var ward = new Ward("aimless");

@@ -33,6 +33,20 @@ public sealed class RaftBootstrapSpecs : IDisposable
     }
 
     [Fact]
+    public void A_refusal_says_whether_the_order_is_too_early_or_not_needed()
+    {
+        _cluster.Isolate(_cluster.Nodes[2]);
+        Assert.Equal(BootstrapRefusal.TooEarly, Assert.Throws<BootstrapRefusedException>(() => Order()).Reason);
+
+        _cluster.Heal();
+        Assert.Null(Order().Warning);
+        _cluster.Isolate(_cluster.Nodes[2]);
+
+        Assert.Equal(
+            BootstrapRefusal.AlreadyBootstrapped, Assert.Throws<BootstrapRefusedException>(() => Order()).Reason);
+    }
+
+    [Fact]
     public void A_member_that_fails_after_the_check_is_named_when_the_time_is_over()
     {
         var (first, last) = (_cluster.Nodes[0], _cluster.Nodes[2]);
