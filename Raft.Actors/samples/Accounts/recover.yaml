@@ -2,6 +2,9 @@
 # These steps are for accounts-1 as the survivor. For another one, change raft:node, the claim at the end of this file,
 # and the claims in step 3. No pod is ready meanwhile, so reach a dashboard with kubectl port-forward pod/NAME 8080.
 #
+# Step 3 deletes the other pods' data of every group. If you add one, such as the group keys of PersistKeysToRaft,
+# repeat step 2 for it first.
+#
 # 1. Stop the nodes, and start this pod. It needs the same image as restore.yaml.
 #      kubectl scale statefulset accounts --replicas 0
 #      kubectl wait pod --selector app=accounts --for=delete --timeout=2m

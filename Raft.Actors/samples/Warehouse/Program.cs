@@ -31,9 +31,9 @@ builder.Host.UseDefaultServiceProvider(services => services.ValidateScopes = ser
 
 var app = builder.Build();
 app.MapHealth("live", "ready", "leader");
-app.MapPost("/stock", Execute<AddStock>);
-app.MapPost("/reservations", Execute<Reserve>);
-app.MapPost("/shipments", Execute<Ship>);
+app.MapPost("/stock", Execute<AddStock, long>);
+app.MapPost("/reservations", Execute<Reserve, long>);
+app.MapPost("/shipments", Execute<Ship, long>);
 app.MapGet("/stock/{sku}", async (string sku, IRaftClient<Inventory> inventory) =>
 {
     try
@@ -72,8 +72,8 @@ app.MapGet("/leader", (RaftGroup group) => new { Leader = group.Leadership.Leade
 app.MapRaft("/raft").RequireAuthorization("operators");
 app.RunOrExplain();
 
-static async Task<IResult> Execute<T>(T command, IRaftClient<Inventory> inventory)
-    where T : IRaftCommand<long>
+static async Task<IResult> Execute<TCommand, TReply>(TCommand command, IRaftClient<Inventory> inventory)
+    where TCommand : IRaftCommand<TReply>
 {
     var answer = await inventory.TrySend(command);
     return answer.Outcome switch
