@@ -21,7 +21,8 @@ public static class RaftReplay
     /// <param name="machine">Creates the state machine of the next release.</param>
     /// <returns>How much was compared.</returns>
     /// <exception cref="RaftReplayException">
-    /// The past differs, the machine cannot read or convert it, or the folder has no digests of the group.
+    /// The past differs, also through an edited default; the machine cannot read or convert it; or the folder has no
+    /// digests of the group.
     /// </exception>
     public static async Task<RaftReplayReport> Verify(string folder, string group, Func<IStateMachine> machine)
     {
@@ -35,7 +36,10 @@ public static class RaftReplay
             await RaftOffline.Open(stored.Group!, options, async node =>
             {
                 var one = await Verify(node, stored.Group!, machine()).ConfigureAwait(false);
-                total = new(total.Groups + 1, total.Commands + one.Commands, total.States + one.States);
+                total = new(total.Groups + 1, total.Commands + one.Commands, total.States + one.States)
+                {
+                    Warning = total.Warning ?? one.Warning,
+                };
             }).ConfigureAwait(false);
         }
 
@@ -60,7 +64,7 @@ public static class RaftReplay
         try
         {
             (machine as IObjectMachine)?.Start(_ => { });
-            var report = await node.Replay(machine, (check, log) => compared = Compare(group, check, log))
+            var report = await node.Replay(machine, (check, log) => compared = Compare(group, check, log, machine))
                 .ConfigureAwait(false);
             if (report.Damage is { } damage)
                 throw new RaftReplayException($"The data of {group} cannot be read: {damage}.");
@@ -81,11 +85,10 @@ public static class RaftReplay
             + "version of RaftAkka, and copy its folder again.");
     }
 
-    private static RaftReplayReport Compare(string group, ReplayCheck check, EntryLog log)
+    private static RaftReplayReport Compare(string group, ReplayCheck check, EntryLog log, IStateMachine machine)
     {
-        if (check.Digest.Index < check.First)
-            return new(1, 0, 0);
-        if (!check.IsPossibleWith(log))
+        check.CompareTypes(machine.Abilities);
+        if (check.Digest.Index >= check.First && !check.IsPossibleWith(log))
             throw new RaftReplayException($"The log of {group} lacks its last entries. Copy a stopped node's folder.");
         check.ApplyAll(log);
         if (check.Compare() is { } difference)
@@ -94,7 +97,7 @@ public static class RaftReplay
                 + "the machine a successor.");
         var commands = log.Slice(check.First, int.MaxValue, long.MaxValue)
             .Count(entry => entry.Index <= check.Digest.Index && entry.Kind == EntryKind.Command);
-        return new(1, commands, check.ComparesState ? 1 : 0);
+        return new(1, commands, check.ComparesState ? 1 : 0) { Warning = check.Types?.Edits };
     }
 }
 
@@ -104,7 +107,13 @@ public static class RaftReplay
 /// The commands whose replies were compared. Only those after the latest snapshot are replayed, so it can be 0.
 /// </param>
 /// <param name="States">The number of groups whose state was compared too.</param>
-public sealed record RaftReplayReport(int Groups, long Commands, int States);
+public sealed record RaftReplayReport(int Groups, long Commands, int States)
+{
+    /// <summary>
+    /// Names edited defaults, and new members without one, that change no value in this data; otherwise null.
+    /// </summary>
+    public string? Warning { get; init; }
+}
 
 /// <summary>A release does not reproduce the past of a node, or that could not be checked.</summary>
 public sealed class RaftReplayException : Exception

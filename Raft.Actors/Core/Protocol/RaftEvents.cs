@@ -168,6 +168,12 @@ internal sealed record LedgerSnapshot(
 
     /// <summary>In a backup: whether a member's release may have changed the past when it was taken.</summary>
     public bool IsSuspect { get; init; }
+
+    /// <summary>In a backup, and in the snapshot of its restore: the <see cref="ReplayDigest.Shapes"/>.</summary>
+    public byte[]? Shapes { get; init; }
+
+    /// <summary>The <see cref="ReplayDigest.Generation"/> of those shapes.</summary>
+    public int ReplayGeneration { get; init; }
 }
 
 /// <summary>What a node had before it gave up its state and its log.</summary>

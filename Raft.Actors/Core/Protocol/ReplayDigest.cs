@@ -21,6 +21,12 @@ internal sealed record ReplayDigest(int Generation, long RestoredAt, long Index,
     /// Whether the node differed from other members. A replay that differs from this digest may then be the cure.
     /// </summary>
     public bool IsDisputed { get; init; }
+
+    /// <summary>
+    /// The shapes and defaults of the machine's types, or null. Version 0.6.0 drops them when it saves a mark, so they
+    /// are never older than the release that has last used the data.
+    /// </summary>
+    public byte[]? Shapes { get; init; }
 }
 
 /// <summary>The hash of a state after an entry.</summary>
@@ -31,11 +37,16 @@ internal sealed record StateSample(long Index, int Kind, ulong Hash);
 
 /// <summary>At least one entry of a range has had another result in a replay than before.</summary>
 /// <param name="First">The first entry of the range.</param>
-/// <param name="Last">The last one.</param>
+/// <param name="Last">The last one. It is before the first if only the snapshot reads differently.</param>
 /// <param name="IsInState">Whether only the state differs, and no reply.</param>
 internal sealed record ReplayDifference(long First, long Last, bool IsInState)
 {
+    /// <summary>What the replay gave, in words; null from version 0.6.0.</summary>
+    public string? Finding { get; init; }
+
     /// <summary>The difference, as a clause.</summary>
-    public override string ToString() => FormattableString.Invariant($"replaying the entries {First} to {Last} gave ")
-        + $"{(IsInState ? "another state" : "other replies")} than the node had before";
+    public override string ToString() => (Last < First
+            ? "reading the snapshot"
+            : FormattableString.Invariant($"replaying the entries {First} to {Last}"))
+        + $" gave {Finding ?? $"{(IsInState ? "another state" : "other replies")} than the node had before"}";
 }

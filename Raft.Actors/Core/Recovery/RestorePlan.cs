@@ -74,7 +74,11 @@ internal sealed record RestorePlan(
         disk = disk with { Configuration = configuration, StartIndex = header.Index, FirstPosition = jump };
         var snapshot = new LedgerSnapshot(
             disk, Math.Max(backup.Term, SecondsOf(now)), VotedFor: null, header with { Configuration = configuration },
-            Tail: [], backup.Image);
+            Tail: [], backup.Image)
+        {
+            Shapes = backup.Shapes,
+            ReplayGeneration = backup.ReplayGeneration,
+        };
         return new(group, backup, next, now, numbering, snapshot) { Shard = backup.Shards > 0 ? shard : null };
     }
 

@@ -35,6 +35,8 @@ public sealed class Backup : IDisposable
             Shards = record.Shards,
             TakenMs = record.TakenMs,
             IsSuspect = record.IsSuspect,
+            Shapes = record.Shapes,
+            ReplayGeneration = record.ReplayGeneration,
         };
     }
 

@@ -26,6 +26,7 @@ internal sealed class NodeTelemetry : TurnObserver
     private NodeDriver _driver = null!;
     private NodeId? _leader;
     private int _strangers;
+    private bool _hasLoggedReplay;
 
     public NodeTelemetry(NodeSetup setup, ILoggingAdapter log, NodePublisher outlet)
     {
@@ -95,6 +96,12 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public override void Ends(Turn turn)
     {
+        if (!_hasLoggedReplay && _driver.Replay.Passed is { } covered)
+        {
+            _hasLoggedReplay = true;
+            _log.Info("Group {0}: the replay has reproduced the past. It has compared {1}", _setup.Group, covered);
+        }
+
         if (turn is { ChangesRole: true, Role: Candidate { IsPreVote: false } })
             _metrics.StartedElection();
         foreach (var decision in turn.Decisions)

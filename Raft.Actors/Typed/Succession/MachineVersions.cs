@@ -5,7 +5,7 @@ namespace Raft.Actors.Machines;
 /// <see cref="MachineCore"/>, and only the active one has a state. This class passes entries, queries and images to it,
 /// and converts the requests of earlier versions on the way.
 /// </summary>
-internal sealed class MachineVersions : IRehearsal, ISuccession
+internal sealed class MachineVersions : IRehearsal, IDescribedTypes
 {
     private static readonly ReadOnlyMemory<byte> Nothing = new MachineEntry(EntryCause.Tick).Write();
 
@@ -114,6 +114,10 @@ internal sealed class MachineVersions : IRehearsal, ISuccession
         _prepared is { } done && done.To.Number == version && ReferenceEquals(done.From, _active.Core.Last);
 
     public void Discard() => _prepared = null;
+
+    public byte[]? DescribeTypes() => MachineShapes.Of(this) is { } shapes ? MachineShapes.Write(shapes) : null;
+
+    public ITypeChanges? ChangesSince(byte[] description) => ShapeChanges.Since(description, this);
 
     /// <summary>The next entries apply under a configuration. Its feature level can activate a version.</summary>
     /// <exception cref="InvalidDataException">In this release, the level has another class than in the log.</exception>

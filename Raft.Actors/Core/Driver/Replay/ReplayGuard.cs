@@ -23,6 +23,8 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private bool _isUnsaved;                    // the difference
     private bool _isDisputed;
     private int _restores;
+    private Lazy<byte[]?>? _described;
+    private (long Entries, long Bytes) _replayed;
 
     /// <summary>The problem <c>replay-differs</c>, or null.</summary>
     public Symptom? Symptom => _difference is null ? null : new(
@@ -30,6 +32,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     {
         Advice = Advice + DevelopmentHint,
     };
+
+    /// <summary>What the check has covered, once it has passed; otherwise null.</summary>
+    public string? Passed { get; private set; }
 
     /// <summary>Whether the replay since the start has not been compared with the node's past yet.</summary>
     public bool IsPending => _check is not null;
@@ -41,19 +46,31 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     public bool CanRollBack => (HasDifference && !IsInSnapshot) || node.Comparison.Releases.Symptom is not null;
 
     /// <summary>Whether a snapshot would replace entries whose difference is not stored yet.</summary>
-    public bool HoldsSnapshots => _isUnsaved || (_check is { ComparesState: true } && IsHashSlow);
+    public bool HoldsSnapshots => _isUnsaved || (_check is { ReadsState: true } && IsHashSlow);
 
     private Applier Applier => node.Applier;
+
+    private bool Stops => _digest is { IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop;
+
+    /// <summary>The types of this release.</summary>
+    private byte[]? Shapes => (_described ??= new(DescribeTypes())).Value;
 
     private bool IsHashSlow => node.Abilities.Immutable is not null;
 
     private bool IsInSnapshot => kept.Index >= _difference?.First;
 
+    /// <summary>Whether the digest is still that of the release before the start.</summary>
+    private bool KeepsDigest => _check is not null || (_isEvidence && !IsInSnapshot);
+
     private string DevelopmentHint => node.Settings.IsDevelopment ? InDevelopment : "";
 
-    private string Advice => IsInSnapshot || _digest is { IsDisputed: true }
+    private string Advice => IsInSnapshot
         ? "A rollback cannot correct this node. If another one has the right state, let it lead, and reset this one "
             + "(raft reset). Otherwise restore a backup, or accept the change by raising raft.replay.generation."
+        : _digest is { IsDisputed: true }
+        ? "This node differed from other members before its restart, and either side may have been right. If its "
+            + "former release was right, copy its data folder, roll it back, let it lead, and reset the others. Only "
+            + "if its present release is right, reset this one (raft reset)."
         : Remedies.RollBack + BeforeActivation;
 
     private string BeforeActivation => node.Abilities.Succession is { } versions && versions.Active < versions.Known[^1]
@@ -70,13 +87,17 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             && stored.Generation == node.Settings.ReplayGeneration)
         {
             _difference = stored.Difference;
-            if (new ReplayCheck(stored, Applier) is var check && check.IsPossibleWith(node.Ledger.Log))
+            var check = new ReplayCheck(stored, Applier);
+            check.CompareTypes(node.Abilities);
+            // A snapshot alone is checked for edited types, and once more after their rollback.
+            if (check.IsPossibleWith(node.Ledger.Log) || check.Types?.Edits is not null
+                || _difference?.Last < _difference?.First)
                 (_check, _digest) = (check, stored);
             else if (_difference is not null)
                 Warn();
         }
 
-        if (_check is { Digest.IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop)
+        if (_check is not null && (Stops || !_check.IsPossibleWith(node.Ledger.Log)))
             ReplayFirst(_check, then);
         else
             then();
@@ -99,12 +120,13 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         if (node.Abilities.IsBuiltIn || Applier.IsRestoring)
             return _digest;
         ForgetIfReplaced();
-        if (_check is not null || (_isEvidence && !IsInSnapshot))
+        if (KeepsDigest)
             return _digest;
         _isDisputed |= node.Comparison.IsDisputed;
         var index = Applier.Hashes.Last.Index;
         var sample = node.Comparison.SampleAfter(_digest?.Sample?.Index ?? 0);
-        var isCurrent = index == _digest?.Index && sample is null && _isDisputed == _digest.IsDisputed;
+        var isCurrent = index == _digest?.Index && sample is null && _isDisputed == _digest.IsDisputed
+            && _digest.Shapes == Shapes;
         if (isCurrent || index == 0 || node.Ledger.Log.TermAt(index) is not { } term)
             return _digest;
         var hashes = Applier.Hashes;
@@ -113,11 +135,24 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             Sample = sample ?? _digest?.Sample,
             Difference = _difference,
             IsDisputed = _isDisputed,
+            Shapes = Shapes,
         };
     }
 
     /// <summary>Adds what a backup records about the release that has taken it.</summary>
-    public LedgerSnapshot Label(LedgerSnapshot backup) => backup with { IsSuspect = node.Comparison.IsPastSuspect };
+    public LedgerSnapshot Label(LedgerSnapshot backup) => backup with
+    {
+        IsSuspect = node.Comparison.IsPastSuspect,
+        Shapes = KeepsDigest && backup.Snapshot.Index <= kept.Index ? _digest?.Shapes : Shapes,
+        ReplayGeneration = Shapes is null ? 0 : node.Settings.ReplayGeneration,
+    };
+
+    /// <summary>Returns once what the node has applied before it had a role.</summary>
+    public (long Entries, long Bytes) TakeReplayed()
+    {
+        (var replayed, _replayed) = (_replayed, default);
+        return replayed;
+    }
 
     /// <summary>A mark is durable.</summary>
     public void Saved(HighWaterMark mark) => _isUnsaved &= mark.Digest?.Difference != _difference;
@@ -125,11 +160,11 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private void Watch(LogEntry entry)
     {
         ForgetIfReplaced();
-        if (_check is not { } check || entry.Index > check.Digest.Index || !check.Applied())
+        if (_check is not { } check || entry.Index > check.Digest.Index || !check.Applied(node.Ledger.Log))
             return;
         if (!check.IsPossibleWith(node.Ledger.Log))
             (_check, _digest) = (null, null);
-        else if (check.ComparesState && IsHashSlow)
+        else if (check.ReadsState && IsHashSlow)
             CompareInBackground(check);
         else
             Conclude(check, check.Compare());
@@ -163,11 +198,13 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
                     Explain(log[Math.Min(Applier.Hashes.Last.Index + 1, log.LastIndex)], failure)
                         + (node.Settings.IsDevelopment ? $".{InDevelopment.TrimEnd('.')}" : ""),
                     new ReplayRefusedException(failure));
-            else if (found is not null)
+            else if (found is not null && Stops)
                 Refuse(found);
             else
             {
-                Conclude(check, null);
+                for (var index = check.First; index <= Applier.AppliedIndex; index++)
+                    _replayed = (_replayed.Entries + 1, _replayed.Bytes + log[index].SizeBytes);
+                Conclude(check, found);
                 then();
             }
         });
@@ -202,6 +239,24 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             _digest = check.Digest with { Difference = _difference };
         if (_difference is not null)
             Warn();
+        else
+            Passed = check.Coverage;
+        if (found is null && check.Types?.Edits is { } edits)
+            thread.Warn(
+                $"This release changes the machine's types: {edits}. No value on this node reads differently, but one "
+                + "in a backup, a pending timer or from an older member may. Unless that is intended, roll back", null);
+    }
+
+    private byte[]? DescribeTypes()
+    {
+        if (node.Abilities.Succession is not Machines.IDescribedTypes types)
+            return null;
+        var shapes = types.DescribeTypes();
+        if (shapes is null)
+            thread.Warn(
+                "The machine's types are too large or too unusual to be described, so no start will notice an edited "
+                + "default. Pin each default in a test", null);
+        return shapes;
     }
 
     private void Warn() => thread.Warn(

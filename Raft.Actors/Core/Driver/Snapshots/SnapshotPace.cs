@@ -56,7 +56,11 @@ internal sealed class SnapshotPace(INodeState node)
     public void Saved() => UnsavedBytes = _bytesSinceCapture;
 
     /// <summary>Counts from here to the next snapshot.</summary>
-    public void Begin() => (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
+    public void Begin()
+    {
+        _ = node.Replay.TakeReplayed();
+        (_entries, _bytes, _bytesSinceCapture) = (0, 0, 0);
+    }
 
     /// <summary>
     /// The memory that waits for the next snapshot if a state on the disk changes faster than snapshots write it, or
@@ -72,10 +76,12 @@ internal sealed class SnapshotPace(INodeState node)
     /// <param name="latest">The latest snapshot, or null.</param>
     public bool IsDueAfter(LogEntry entry, LedgerSnapshot? latest)
     {
-        _entries++;
-        _bytes += entry.SizeBytes;
-        _bytesSinceCapture += entry.SizeBytes;
-        UnsavedBytes += entry.SizeBytes;
+        var replayed = node.Replay.TakeReplayed();
+        var bytes = replayed.Bytes + entry.SizeBytes;
+        _entries += replayed.Entries + 1;
+        _bytes += bytes;
+        _bytesSinceCapture += bytes;
+        UnsavedBytes += bytes;
         // A small entry can bring a large value from the disk into memory, where it stays until the next snapshot.
         if (entry.Index < Turn.NextIndex(entry.Index - _entries) && _bytes < Turn.Bytes
             && node.Applier.UncommittedBytes / 2 < Settings.SnapshotEveryBytes)

@@ -25,7 +25,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     /// <summary>The advice for a release that computes other results from the same commands.</summary>
     public const string RollBack = "Roll back, and give the changed command a new Version or the machine a successor. "
         + "If no code has changed, look for a nondeterministic handler. To accept a changed wording or order of "
-        + "properties, raise raft.replay.generation on all nodes; with other changes, their states may then differ.";
+        + "properties, raise raft.replay.generation on all nodes. That accepts every other change too, so first make "
+        + "sure that no value in the state differs.";
 
     /// <summary>The node whose own address <see cref="Members"/> may lack, and that address; or null.</summary>
     public Member? Own { get; init; }

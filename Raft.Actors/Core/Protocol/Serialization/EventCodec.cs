@@ -225,6 +225,8 @@ internal static class EventCodec
         to.Number(21, ledger.Shards);
         to.Number(22, ledger.TakenMs);
         to.Number(23, ledger.IsSuspect ? 1 : 0);
+        to.Bytes(24, ledger.Shapes);
+        to.Number(25, ledger.ReplayGeneration);
     }
 
     private static void Write(WireWriter to, HighWaterMark mark)
@@ -316,7 +318,7 @@ internal static class EventCodec
         long? changesSince = null;
         JoinedHistory? history = null;
         long lostTerm = 0, lostIndex = 0, lostCommitted = 0;
-        var (isFromLeader, shards, isSuspect) = (false, 0, false);
+        var (isFromLeader, shards, isSuspect, shapes, generation) = (false, 0, false, default(byte[]), 0);
         var lostMembers = ClusterConfiguration.Empty;
         while (from.Next())
         {
@@ -342,6 +344,8 @@ internal static class EventCodec
                 case 21: shards = from.SmallNumber(); break;
                 case 22: takenMs = from.Number(); break;
                 case 23: isSuspect = from.Flag(); break;
+                case 24: shapes = from.Bytes().ToArray(); break;
+                case 25: generation = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
@@ -363,6 +367,8 @@ internal static class EventCodec
             Shards = shards,
             TakenMs = takenMs,
             IsSuspect = isSuspect,
+            Shapes = shapes,
+            ReplayGeneration = generation,
             History = history,
             Lost = lostCommitted == 0 ? null : new LostState(lostTerm, lostIndex, lostCommitted, lostMembers),
         };

@@ -28,16 +28,23 @@ internal static class ReplayDigestCodec
         }
 
         to.Number(12, digest.IsDisputed ? 1 : 0);
+        to.Text(13, digest.Difference?.Finding ?? "");
+        to.Bytes(14, digest.Shapes);
         to.Close(start);
     }
 
     public static ReplayDigest Read(WireReader from)
     {
         Span<long> field = stackalloc long[13];
+        (string? finding, byte[]? shapes) = (null, null);
         while (from.Next())
         {
             if (from.Field < field.Length)
                 field[from.Field] = from.Field is 1 or 7 ? from.SmallNumber() : from.Number();
+            else if (from.Field == 13)
+                finding = from.Text();
+            else if (from.Field == 14)
+                shapes = from.Bytes().ToArray();
             else
                 from.Skip();
         }
@@ -45,8 +52,9 @@ internal static class ReplayDigestCodec
         return new ReplayDigest((int)field[1], field[2], field[3], field[4], (ulong)field[5])
         {
             Sample = field[7] == 0 ? null : new(field[6], (int)field[7], (ulong)field[8]),
-            Difference = field[9] == 0 ? null : new(field[9], field[10], field[11] != 0),
+            Difference = field[9] == 0 ? null : new(field[9], field[10], field[11] != 0) { Finding = finding },
             IsDisputed = field[12] != 0,
+            Shapes = shapes,
         };
     }
 }

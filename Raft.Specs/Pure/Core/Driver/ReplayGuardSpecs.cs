@@ -27,7 +27,8 @@ public sealed class ReplayGuardSpecs
 
     [Theory]
     [InlineData(12, 0, "another state")]
-    [InlineData(10, 1, "other replies")]
+    [InlineData(10, 1, "other replies than the node had before, but the same state")]
+    [InlineData(12, 1, "other replies and another state")]
     public void A_difference_names_its_entries_and_lasts_until_a_rollback(byte price, byte reply, string what)
     {
         var last = _node.AppliedIndex;
@@ -54,6 +55,39 @@ public sealed class ReplayGuardSpecs
         Restart(12);
 
         Assert.Null(Alarm);
+    }
+
+    [Fact]
+    public void A_backup_leaves_the_snapshot_and_the_log_while_the_past_differs()
+    {
+        Restart(12);
+
+        var call = _cluster.Ask(_node, GetBackup.Instance);
+        _cluster.Run(TimeSpan.FromSeconds(1));
+
+        var (record, image) = Assert.IsType<BackupTaken>(_cluster.Answers[call]);
+        using (image)
+            IImageStore.Verify(image, record.Snapshot);
+        Assert.Equal((true, _node.AppliedIndex), (record.IsSuspect, record.Snapshot.Index));
+        Restart(10);
+        Assert.Null(Alarm);
+        Assert.Contains("the state at entry", _node.State!.Replay.Passed);
+    }
+
+    [Fact]
+    public void Entries_that_are_replayed_before_the_start_count_towards_the_next_snapshot()
+    {
+        var every = (int)_node.AppliedIndex + 5;
+        _cluster.Adjusts = settings =>
+            settings with { OnReplayChange = ReplayChangeAction.Stop, SnapshotEveryEntries = every };
+
+        for (var life = 0; life < 4; life++)
+        {
+            Restart(10);
+            Write();
+        }
+
+        Assert.NotNull(_node.Replica.Snapshot);
     }
 
     [Fact]

@@ -132,6 +132,8 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             History = s.Joined(),
             TakenMs = s.Number(),
             IsSuspect = s.Coin(),
+            Shapes = s.Random.Next(9) > 0 ? [1, .. s.Bytes().Span] : null,
+            ReplayGeneration = s.Random.Next(3),
         },
         [typeof(ImagePart)] = s => new ImagePart(
             s.Coin() ? s.Header() : null, s.Number(), (uint)s.Number(), s.Bytes()),
@@ -143,8 +145,9 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             Digest = s.Coin() ? null : new(s.Random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
             {
                 Sample = s.Coin() ? null : new(s.Number(), s.Random.Next(1, 2000), (ulong)s.Number()),
-                Difference = s.Coin() ? null : new(s.Number() | 1, s.Number(), s.Coin()),
+                Difference = s.Coin() ? null : new(s.Number() | 1, s.Number(), s.Coin()) { Finding = $"a{s.Text()}" },
                 IsDisputed = s.Coin(),
+                Shapes = s.Coin() ? [1, .. s.Bytes().Span] : null,
             },
         },
         [typeof(CallBatch)] = s => new CallBatch([s.Draw<ClientCall>(), s.Draw<ClientCall>()]),

@@ -19,6 +19,7 @@ internal static class Structure
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
         nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs), nameof(LedgerSnapshot.IsSuspect),
+        nameof(ReplayDigest.Shapes), nameof(ReplayDifference.Finding),
         nameof(HighWaterMark.Digest), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
         nameof(LedgerSnapshot.ImageNumber), nameof(LedgerSnapshot.PreviousImage),
         nameof(LedgerSnapshot.PreviousPosition), nameof(EntriesAppended.Committed), nameof(PeerEnvelope.Epoch),

@@ -25,6 +25,8 @@ internal static class ReplayMutants
         new("a replay is compared with another generation", nameof(ReplayGuard),
             "stored.Generation == node.Settings.ReplayGeneration", "stored.Generation >= 0"),
         new("a replay that differs does not stop the node", nameof(ReplayGuard), "Refuse(found);", "then();"),
+        new("a backup makes a changed past final", nameof(SnapshotManager),
+            "wantsImage && _detached.AreNeeded", "wantsImage && _detached.AreWaiting"),
         new("an older release is not compared", nameof(ReleaseComparison),
             "other.Level < own.Level", "other.Level == own.Level"),
         new("an older release outvotes a newer one", nameof(Differences), "member.Report.Level == like.Level && ", ""),

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Typed;
+
+/// <summary>Releases of a machine whose types have the same stored names, and other defaults.</summary>
+public static class Invoices
+{
+    public static RaftMachine Old() => new Machine<Old19, Bill19>(bill => new(default, bill.Vat));
+
+    public static RaftMachine EditedState() => new Machine<New21, Bill19>(bill => new(default, bill.Vat));
+
+    public static RaftMachine EditedCommand() => new Machine<Old19, Bill21>(bill => new(default, bill.Vat));
+
+    public static RaftMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
+
+    public static RaftMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
+
+    public static RaftMachine Discounted() => new Machine<WithDiscount, Bill19>(bill => new(default, bill.Vat, 0.00m));
+
+    [RaftType("invoice-bill")] public sealed record Bill19([Since(2)] int Vat = 19, bool IsLater = false) : IBill;
+
+    [RaftType("invoice-bill")] public sealed record Bill21([Since(2)] int Vat = 21, bool IsLater = false) : IBill;
+
+    public interface IBill : IRaftCommand<int>
+    {
+        bool IsLater { get; }
+    }
+
+    public sealed record Old19(DateOnly Due, [Since(2)] int Vat = 19);
+
+    public sealed record New21(DateOnly Due, [Since(2)] int Vat = 21);
+
+    public sealed record WithDiscount(DateOnly Due, [Since(2)] int Vat = 19, [Since(3)] decimal Discount = 0);
+
+    public sealed record WithLastDay(DateOnly Due, [Since(2)] int Vat = 19)
+    {
+        public DateOnly LastDay { get; } = Due.AddDays(7);
+    }
+
+    public sealed record Book<T>(ImmutableArray<int> Unused, RaftMap<int, (int, T)> All);
+
+    private sealed class Machine<TInvoice, TBill> : RaftMachine<Book<TInvoice>>
+        where TBill : IBill
+    {
+        public Machine(Func<TBill, TInvoice> create)
+            : base(new(default, [])) => Command((TBill bill) =>
+            {
+                if (bill.IsLater)
+                    StartTimer("later", TimeSpan.FromDays(1), bill);
+                else
+                    State = State with { All = State.All.SetItem(State.All.Count, (0, create(bill))) };
+                return State.All.Count;
+            });
+    }
+}
