@@ -92,11 +92,13 @@ internal sealed class SnapshotPace(INodeState node)
 
     /// <summary>
     /// Whether a snapshot is needed to get rid of entries from before the state machine's last switch of version. The
-    /// next release may no longer have the code to replay them.
+    /// next release may no longer have the code to replay them. Unless a successor has been activated, it waits while
+    /// it could make a changed past final.
     /// </summary>
     public bool IsDueForVersion(LedgerSnapshot? latest) =>
         node.Succession?.EndOfEarlierVersions(node.Applier.AppliedIndex) is > 0 and var end
-        && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest);
+        && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest)
+        && (node.Succession.NeedsEarlierClass || !(node.Replay.IsPending || node.Replay.CanRollBack));
 
     /// <summary>
     /// Whether a snapshot may be taken now without slowing down a catch-up, either this node's or a follower's.

@@ -108,6 +108,21 @@ public sealed class ChangedPastSpecs
     }
 
     [Fact]
+    public void A_backup_from_before_the_first_command_causes_no_snapshot_during_the_alarm()
+    {
+        using var rollout = new Rollout(() => new Cafe(10), nodes: 1);
+        rollout.Settle();
+        rollout.Cluster.Wait(rollout.Nodes[0].Group().Client.Backup(TimeSpan.FromSeconds(5))).Dispose();
+        rollout.SellFive();
+        rollout.Settle();
+
+        rollout.Deploy(() => new Cafe(12), rollout.Nodes);
+        rollout.Deploy(() => new Cafe(10), rollout.Nodes);
+
+        Assert.Equal(50, rollout.TakingsAt(rollout.Nodes[0]));
+    }
+
+    [Fact]
     public void An_automatic_activation_waits_while_a_follower_reports_it()
     {
         using var rollout = Sold(3, isReplyEqual: false, isKilled: true, "");
