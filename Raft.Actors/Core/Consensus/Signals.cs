@@ -35,6 +35,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.HasApplied"/>.</summary>
     public long? HasApplied { get; init; }
 
+    /// <summary>See <see cref="PeerEnvelope.Failure"/>.</summary>
+    public string? Failure { get; init; }
+
     /// <summary>See <see cref="PeerEnvelope.Classes"/>.</summary>
     public IReadOnlyList<int>? Classes { get; init; }
 
@@ -59,6 +62,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             StoredVersion = envelope.StoredVersion,
             Classes = envelope.Classes,
             HasApplied = envelope.HasApplied,
+            Failure = envelope.Failure,
             Origin = origin,
             TraceParent = envelope.TraceParent,
         };

@@ -31,7 +31,9 @@ internal sealed partial class NodeDriver
     public void StopAt(LogEntry entry, Exception broken)
     {
         _stopCause = entry.Index <= _mark.Stored?.Digest?.Index ? StopCause.Failure : StopCause.NewEntry;
-        Stop(Replay.Explain(entry, broken), broken);
+        var reason = Replay.Explain(entry, broken);
+        Gate.ReportFailure(reason);
+        Stop(reason, broken);
     }
 
     public void DiscardState(string reason, bool isReset = false)

@@ -11,11 +11,15 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer, StarvedLeader pool)
 {
+    private const int LongestFailure = 600;
+
     private static readonly TimeSpan AnswerInterval = TimeSpan.FromSeconds(1);
 
     // The strangers that were heard recently. Disk is the incarnation that the configuration had for that name at the
     // time, so a change shows that the member has been re-added.
     private readonly SortedDictionary<NodeId, (TimeSpan HeardAt, TimeSpan AnswerAt, long Disk)> _strangers = [];
+
+    private string? _failure;
 
     private enum Sender
     {
@@ -52,6 +56,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         new(node.Settings.ClusterId, node.Settings.Node, Ledger.Bootstrap!.Incarnation, to, message)
         {
             HasApplied = message is not AppendReply ? null : node.Applier.IsRestoring ? 0 : node.Applier.AppliedIndex,
+            Failure = _failure,
             Epoch = Ledger.DataEpoch,
             Level = node.Applier.MachineLevel,
             LibraryLevel = node.Settings.LibraryLevel,
@@ -62,6 +67,18 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0),
         };
+
+    /// <summary>
+    /// Tells the leader why this node stops, because it would only notice the silence. The envelope has the reason, and
+    /// leaders of all versions ignore the message in it.
+    /// </summary>
+    public void ReportFailure(string reason)
+    {
+        if (node.Role is not Follower { Replica.Leader: { } leader })
+            return;
+        _failure = reason[..Math.Min(reason.Length, LongestFailure)];
+        effects.Send(leader, new ReadIndexReply(Ledger.Term, 0, 0));
+    }
 
     /// <summary>Whether an envelope has the right address. Only then is it opened.</summary>
     public bool IsForThisNode(PeerEnvelope envelope) => envelope.ClusterId == node.Settings.ClusterId

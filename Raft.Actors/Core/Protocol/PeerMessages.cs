@@ -52,6 +52,9 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// </summary>
     internal long? HasApplied { get; init; }
 
+    /// <summary>In the last message of a follower whose state machine has failed: the reason. Otherwise null.</summary>
+    internal string? Failure { get; init; }
+
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     internal Memory.Shortage Shortage { get; init; }
 }

@@ -105,7 +105,7 @@ internal sealed class NodeHealth(TimeProvider time)
     {
         var status = _shown?.Status ?? NodeStatus.Unstarted(node.Node);
         var outside = Symptoms(node.Node, cannotServe);
-        if (status.Serving.IsReady && IsHanging(node))
+        if ((status.Serving.IsReady || status.Serving.Has(Blockers.NotReplayed)) && IsHanging(node))
             outside = outside.Append(ServingSymptoms.Hanging(node.Node));
         return status with { Symptoms = [.. status.Symptoms, .. outside] };
     }

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Operations;
@@ -14,12 +15,17 @@ public sealed class LearnerPromotionSpecs : ThreeMembers
         learner.Node.Defect = new(FailsOnSnapshots: false, _ => true);
         learner.Start();
 
-        Add(learner, votes: true);
-        Pass();
+        var refusal = Assert.IsType<CommandAnswer.Refused>(Add(learner, votes: true));
+        Pass(seconds: 5);
 
+        Assert.Contains(MachineDefect.Message, refusal.Reason);
+        Assert.Contains(MachineDefect.Message, Leader.Status.Symptoms.Single(one => one.Member == learner.Id).Detail);
+        Assert.Null(Leader.Ledger.Configuration.Target);
         Assert.Equal((false, false), (learner.IsRunning, Leader.Ledger.Configuration.IsVoter(learner.Id)));
         learner.Node.Defect = null;
         learner.Start();
+        Pass();
+        Add(learner, votes: true);
         Pass();
         Assert.True(Leader.Ledger.Configuration.IsVoter(learner.Id));
     }

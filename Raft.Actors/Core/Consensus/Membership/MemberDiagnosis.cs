@@ -24,6 +24,8 @@ internal static class MemberDiagnosis
                 + "aside, start it empty, and add it again"
         : IsTooOld(replica, node, progress)
             ? $"{node} is too old for the log: {Levels(replica, node)}. Upgrade it, and add it again"
+        : progress.Failure is { } failure
+            ? $"{node} has stopped: {failure.TrimEnd('.')}. Add it again when it runs with a release that works"
         : null;
 
     /// <summary>What is wrong with a member, or null.</summary>
@@ -43,7 +45,10 @@ internal static class MemberDiagnosis
         if (IsTooOld(replica, node, progress))
             return new(ProblemCode.MemberTooOld, node, $"Its version cannot apply the log: {Levels(replica, node)}.");
         if (progress.Contact.IsSilentFor(patience, now))
-            return new(ProblemCode.MemberSilent, node, $"The node does not answer {replica.Self} at {member.Address}.");
+            return new(ProblemCode.MemberSilent, node, $"The node does not answer {replica.Self} at {member.Address}.")
+            {
+                Detail = progress.Failure,
+            };
         // Until the first match, the leader does not know what the member has.
         var isBehind = progress.State == ProgressState.Snapshot
             || (progress.Match > 0 && progress.Match < replica.CommitIndex && progress.Responds(now, replica.Settings)

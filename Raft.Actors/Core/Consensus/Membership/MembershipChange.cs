@@ -106,7 +106,7 @@ internal sealed class MembershipChange(
     }
 
     /// <summary>
-    /// Refuses the requests that wait for a learner which can never become a voter, because its version is too old or
+    /// Refuses the requests that wait for a learner which can never become a voter, because it cannot apply the log or
     /// its data is from another history. Returns the configuration in which it stays a learner, or null.
     /// </summary>
     public ClusterConfiguration? RefuseUnfit(Turn turn)
@@ -156,8 +156,10 @@ internal sealed class MembershipChange(
     /// <summary>Records what a member has applied. An older reply may be from another disk or release.</summary>
     public void RecordApplied(Received received)
     {
-        if (received.Message is AppendReply reply && reply.Term == replica.Ledger.Term
-            && peers.TryGetValue(received.From, out var progress) && reply.Round >= progress.FirstRound)
+        if (received.Message.Term != replica.Ledger.Term || !peers.TryGetValue(received.From, out var progress))
+            return;
+        progress.Failure = received.Failure;
+        if (received.Message is AppendReply reply && reply.Round >= progress.FirstRound)
             progress.Applied = received.HasApplied;
     }
 

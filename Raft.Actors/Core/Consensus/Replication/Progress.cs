@@ -57,6 +57,9 @@ internal sealed class Progress(long next, long firstRound = 0)
     /// <summary>The last entry that the follower has applied; null if its version does not tell.</summary>
     public long? Applied { get; set; } = 0;
 
+    /// <summary>Why the follower has stopped, if it has said so and has not answered since; or null.</summary>
+    public string? Failure { get; set; }
+
     /// <summary>For a learner that is to vote: the commit index at the time when its log had caught up, or 0.</summary>
     public long MustApply { get; set; }
 

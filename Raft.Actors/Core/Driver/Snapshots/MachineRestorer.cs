@@ -125,7 +125,10 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
         if (DamagedFileException.In(failure) is { } damage)
             thread.DiscardState(damage.Message);
         else if (snapshot is not null)
+        {
+            node.Gate.ReportFailure($"it cannot read its leader's snapshot: {failure.Message}");
             CannotRead(thread, snapshot, failure);
+        }
         else
             CannotOpen(failure);
     }

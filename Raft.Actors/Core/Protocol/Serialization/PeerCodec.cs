@@ -65,6 +65,8 @@ internal static class PeerCodec
         foreach (var level in envelope.Classes ?? [])
             to.Number(46, level + 1);
         to.NumberOrNull(60, envelope.HasApplied);
+        if (envelope.Failure is { } failure)
+            to.Text(61, SymptomCodec.Writable(failure));
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -72,7 +74,7 @@ internal static class PeerCodec
         var clusterId = "";
         NodeId? sender = null, receiver = null;
         long incarnation = 0, utcMs = 0;
-        string? traceParent = null;
+        string? traceParent = null, failure = null;
         long? epoch = null, level = null, applied = null;
         HistoryClaim? history = null;
         int shards = 0, shortage = 0, library = 0, stored = 0;
@@ -97,6 +99,7 @@ internal static class PeerCodec
                 case 45: stored = from.SmallNumber(); break;
                 case 46: (classes ??= []).Add(from.SmallNumber() - 1); break;
                 case 60: applied = from.Number(); break;
+                case 61: failure = from.Text(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -122,6 +125,7 @@ internal static class PeerCodec
             StoredVersion = stored,
             Classes = classes,
             HasApplied = applied,
+            Failure = failure,
         };
     }
 

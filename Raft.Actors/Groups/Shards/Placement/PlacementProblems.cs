@@ -15,6 +15,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
     // Moving shards are listed singly, because "bank-1 to bank-4" would read like a destination.
     private const int MostNamed = 6;
 
+    private const string RollBack = "Keep its data. If the release is new, roll it back. Otherwise remove the cause in "
+        + "the host's log, and restart it.";
+
     private readonly ILookup<int, PlacementWait> _waits = plan.Waits.ToLookup(wait => wait.Shard);
     private Symptom? _newAddresses;
 
@@ -52,8 +55,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 ProblemCode.WrongRelease, set.Self.Node,
                 "The shard has failed at the start of this host, although it works on others.")
             {
-                Advice = "If the host has a new release, roll it back. Otherwise remove the cause in its log, and "
-                    + "restart it.",
+                Advice = RollBack,
             };
         if (summary is not null)
             yield return new(
@@ -158,6 +160,11 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 Advice = "Check their volumes. Only if the data is gone, stop the other hosts, and run on each: raft "
                     + $"recover --config FILE --group {set.Settings.Set} --without {string.Join(',', emptied)}",
             };
+        if (shard.FailedVoters is [_, ..] failed)
+            return new(ProblemCode.NoLeader, null, $"The shard has no leader, and has failed on {Names(failed)}.")
+            {
+                Advice = silent.Count > 0 ? $"Start {Names(silent)}. {RollBack}" : RollBack,
+            };
         if (hasData)
             return !isElsewhere ? null : new(
                 ProblemCode.NoLeader, null,
@@ -229,6 +236,14 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                 {
                     Advice = $"The host's log says why. When you no longer need it as evidence, {setAside}",
                 };
+            else if (replica.Has(ReplicaTraits.Failed))
+                yield return new(
+                    ProblemCode.PlacementBlocked, host,
+                    $"The replica on {host} has failed, and is not rebuilt elsewhere while that host runs.")
+                {
+                    Detail = cause,
+                    Advice = RollBack,
+                };
             else if (replica.Has(ReplicaTraits.Stopped) && shard.Lead?.Silent.Contains(host) == true
                 && set[host] is { IsRemoved: false, Entry.IsRefused: false })
                 yield return new(
@@ -236,8 +251,8 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
                     $"The replica on {host} has stopped, and is not rebuilt elsewhere while that host runs.")
                 {
                     Detail = cause,
-                    Advice = "The host's log says why, for example a faulty release or a full disk. Remove the cause "
-                        + $"and restart it, or drain it: raft remove {host} --group {set.Settings.Set}",
+                    Advice = "The host's log says why, for example a full disk. Remove the cause and restart it, or "
+                        + $"drain it: raft remove {host} --group {set.Settings.Set}",
                 };
         }
     }

@@ -191,10 +191,13 @@ internal static partial class MutantList
                 + "            || progress.AnsweredAt is not { } answered || now - answered >= most)\n"
                 + "            return false;",
             "progress.Match < 0)\n            return false;\n"
-                + "        if (progress.Match == 0)\n            return true;"),
+                + "        if (progress.Match == 0)\n            return (progress.Applied = null) is null;")
+        {
+            IsForSpecs = true, Spec = nameof(Pure.Core.Consensus.MembershipSpecs),
+        },
         new("lets a learner vote that lacks what was written long ago", nameof(MembershipChange),
             "clockMs(now) - log[progress.Match + 1].ClockMs < most.TotalMilliseconds;",
-            "clockMs(now) > 0;") { Seed = 18 },
+            "clockMs(now) > 0;") { IsForSpecs = true, Spec = nameof(Pure.Core.Consensus.CatchingUpSpecs) },
         new("counts what a member acknowledged before it was added again", nameof(Replication),
             "if (!_peers.TryGetValue(from, out var progress) || round < progress.FirstRound)",
             "if (!_peers.TryGetValue(from, out var progress))"),

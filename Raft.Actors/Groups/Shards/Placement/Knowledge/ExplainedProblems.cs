@@ -5,9 +5,15 @@ namespace Raft.Actors.Placement;
 /// <summary>What the status of a placed set leaves out, because it names the cause in another way.</summary>
 internal static class ExplainedProblems
 {
-    /// <summary>Whether a member's problem is a normal step of a move, or only follows from its new address.</summary>
+    /// <summary>
+    /// Whether a problem is a normal step of a move, or follows from a new address or a failed replica.
+    /// </summary>
     public static bool Includes(SetView set, ShardView shard, ClusterConfiguration members, Symptom symptom)
     {
+        // The usual advice would be to remove that replica, or to recover the shard.
+        if (symptom is { Code: ProblemCode.MemberSilent, Member: { } silent } ? shard.HasFailedOn(silent)
+            : symptom is { Code: ProblemCode.NoLeader, Advice: null } && shard.FailedVoters.Count > 0)
+            return true;
         if (symptom is not { Member: { } member, Code: var code })
             return false;
         if (!shard.IsServed)

@@ -69,6 +69,8 @@ internal sealed record ShardView(int Index, ShardEntry? Entry, IReadOnlyDictiona
     /// <summary>Whether a later history has replaced that of a replica.</summary>
     public bool IsOutdated(ReplicaReport replica) => !IsCurrent(replica) && replica.Start < Entry!.Rank;
 
+    public List<NodeId> FailedVoters => [.. Members.Voters.Where(HasFailedOn)];
+
     public bool HasFailedOn(NodeId host) => Replicas.GetValueOrDefault(host)?.Has(ReplicaTraits.Failed) == true;
 
     /// <summary>Whether a host reports a node of the present history that has a role.</summary>

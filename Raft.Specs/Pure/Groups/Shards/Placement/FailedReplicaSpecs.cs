@@ -29,6 +29,19 @@ public sealed class FailedReplicaSpecs
         Assert.Empty(set.Steps);
     }
 
+    [Fact]
+    public void A_shard_whose_voters_have_failed_gets_the_cause_and_no_advice_to_recover()
+    {
+        var set = new SetSketch("abc", "abc").Replicas('a', _ => Failed).Replicas('b', _ => Failed).View;
+        var shard = set.Shards[0];
+
+        var symptoms = new PlacementProblems(set, PlacementPlan.Of(set), null).Of(shard, false, isDown: true);
+
+        Assert.Equal([null, Failed.Failure, Failed.Failure], symptoms.Select(one => one.Detail));
+        Assert.All(symptoms, one => Assert.Contains("roll it back", one.Advice));
+        Assert.True(ExplainedProblems.Includes(set, shard, shard.Members, new(ProblemCode.NoLeader, null, "")));
+    }
+
     [Theory]
     [InlineData("abc", "abc", false, true)]
     [InlineData("abc", "ab", false, false)]

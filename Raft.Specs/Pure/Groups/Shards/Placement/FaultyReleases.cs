@@ -9,9 +9,12 @@ namespace Raft.Specs.Pure.Groups.Shards.Placement;
 /// </summary>
 internal sealed class FaultyReleases(PlacedWorld world, PlacedChecks checks, ClusterLife life)
 {
-    /// <summary>The last one has to wait out the minute for a replica without a leader, so it is the rarest.</summary>
+    /// <summary>The last two have to wait out the minute for a replica without a leader, so they are rare.</summary>
     public IReadOnlyList<Action> Episodes =>
-        [.. Enumerable.Repeat<Action>(AddFaultyHosts, 5), .. Enumerable.Repeat<Action>(RollOutFault, 6), FailLater];
+    [
+        .. Enumerable.Repeat<Action>(AddFaultyHosts, 10), .. Enumerable.Repeat<Action>(RollOutFault, 12), FailLater,
+        FailOnAllAtOnce,
+    ];
 
     private void AddFaultyHosts() => life.Calmly(() =>
     {
@@ -63,6 +66,20 @@ internal sealed class FaultyReleases(PlacedWorld world, PlacedChecks checks, Clu
 
         hosts.ForEach(host => world.Await($"{host.Id} to be ready beside the failed shard", host.WhyNotReady));
         RollBack([.. hosts.OrderBy(_ => world.Random.Next())]);
+    });
+
+    /// <summary>
+    /// Nothing paces this deployment. If a shard fails as a whole, the others must keep their traffic.
+    /// </summary>
+    private void FailOnAllAtOnce() => life.Calmly(() =>
+    {
+        life.Settle();
+        var (hosts, shard) = (world.Running.ToList(), world.Pick(checks.Shards));
+        hosts.ForEach(host => host.Shutdown());
+        hosts.ForEach(host => Install(host, new() { [shard] = new(FailsOnSnapshots: true, _ => true) }));
+        hosts.ForEach(host => host.Boot());
+        hosts.ForEach(host => world.Await($"{host.Id} to be ready beside the failed shard", host.WhyNotReady));
+        RollBack(hosts);
     });
 
     private Dictionary<int, MachineDefect> FailsOnStoredData()
