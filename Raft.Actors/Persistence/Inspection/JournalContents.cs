@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Raft.Actors;
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
@@ -50,19 +51,19 @@ internal sealed class JournalContents(RaftGroup group) : IJournalContents
     public ListPart Events(string id, long from, int count) => Machine.Read(view =>
     {
         var name = NameOf(id);
-        var head = EntityHead.Of(view.Find(RowTable.Entities, name));
-        var numbers = view.Range(RowTable.Numbers, name, Math.Max(from, head.DeletedTo + 1), long.MaxValue);
-        var part = PartOf(numbers, count, row => Show(view.Get(RowTable.Events, JournalFields.NumberIn(row))));
+        var head = EntityHead.Of(view.Find(JournalTables.Entities, name));
+        var numbers = view.Range(JournalTables.Numbers, name, Math.Max(from, head.DeletedTo + 1), long.MaxValue);
+        var part = PartOf(numbers, count, row => Show(view.Get(JournalTables.Events, JournalFields.NumberIn(row))));
         return head.DeletedTo == 0 ? part : part with { Note = $"The events up to {head.DeletedTo} are deleted." };
     });
 
     public ListPart Snapshots(string id, long from, int count) => Machine.Read(view =>
-        PartOf(view.Range(RowTable.Snapshots, NameOf(id), from, long.MaxValue), count, row =>
+        PartOf(view.Range(JournalTables.Snapshots, NameOf(id), from, long.MaxValue), count, row =>
         {
             var (parts, ticks) = SnapshotEntry.Read(row.Value);
             var item = new JsonObject { ["sequenceNr"] = row.Number, ["time"] = TimeOf(ticks) };
             if (parts.Count == 1)
-                return With(item, Payload.Read(view.Get(RowTable.Parts, parts.First).Value));
+                return With(item, Payload.Read(view.Get(JournalTables.Parts, parts.First).Value));
             item["bytes"] = parts.Sum.Bytes;
             return item;
         }));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Raft.Actors.Storage.State;
 using Raft.Persistence.Machine;
 
 namespace Raft.Persistence;
@@ -52,22 +53,22 @@ internal sealed class LargestIds
     }
 
     /// <summary>Returns whether there is more.</summary>
-    private bool Step(RowView view)
+    private bool Step(RowView<JournalHead> view)
     {
         for (var left = StepRows; left > 0; left--)
         {
             if (_nextEvent is null && !BeginId(view))
                 return false;
-            foreach (var number in view.Range(RowTable.Numbers, _current.Id, _nextEvent!.Value, long.MaxValue))
+            foreach (var number in view.Range(JournalTables.Numbers, _current.Id, _nextEvent!.Value, long.MaxValue))
             {
                 _nextEvent = number.Number;
                 if (--left < 0)
                     return true;
-                var bytes = view.Get(RowTable.Events, JournalFields.NumberIn(number)).Sum.Bytes;
+                var bytes = view.Get(JournalTables.Events, JournalFields.NumberIn(number)).Sum.Bytes;
                 _current = _current with { Bytes = _current.Bytes + bytes, Events = _current.Events + 1 };
             }
 
-            foreach (var row in view.Range(RowTable.Snapshots, _current.Id, 0, long.MaxValue))
+            foreach (var row in view.Range(JournalTables.Snapshots, _current.Id, 0, long.MaxValue))
             {
                 var bytes = SnapshotEntry.Read(row.Value).Parts.Sum.Bytes;
                 _current = _current with { Bytes = _current.Bytes + bytes, Snapshots = _current.Snapshots + 1 };
@@ -80,10 +81,10 @@ internal sealed class LargestIds
     }
 
     // An id can have snapshots and no events.
-    private bool BeginId(RowView view)
+    private bool BeginId(RowView<JournalHead> view)
     {
-        var entity = view.From(Row.Key(RowTable.Entities, _current.Id)).FirstOrDefault();
-        var snapshot = view.From(Row.Key(RowTable.Snapshots, _current.Id)).FirstOrDefault();
+        var entity = view.From(Row.Key(JournalTables.Entities, _current.Id)).FirstOrDefault();
+        var snapshot = view.From(Row.Key(JournalTables.Snapshots, _current.Id)).FirstOrDefault();
         if (snapshot is not null && (entity is null || snapshot.Name.Span.SequenceCompareTo(entity.Name.Span) < 0))
             entity = null;
         if ((entity ?? snapshot) is not { } first)

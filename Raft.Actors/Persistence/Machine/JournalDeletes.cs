@@ -1,3 +1,4 @@
+using Raft.Actors.Storage.State;
 using static Raft.Persistence.Machine.JournalOutcome;
 
 namespace Raft.Persistence.Machine;
@@ -7,7 +8,7 @@ namespace Raft.Persistence.Machine;
 /// atomic for their actor: its head hides them at once, and the rows go in steps. So is the end of an id, whose head
 /// goes last.
 /// </summary>
-internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budget)
+internal sealed class JournalDeletes(RowStore<JournalHead> rows, JournalParts parts, int budget)
 {
     private const int BytesOfAStep = 16 << 10, TagsOfAStep = 8;
 
@@ -15,10 +16,10 @@ internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budg
 
     public JournalResult Delete(JournalOperation.DeleteEvents delete)
     {
-        var old = rows.View.Find(RowTable.Entities, delete.Id);
+        var old = rows.View.Find(JournalTables.Entities, delete.Id);
         var head = EntityHead.Of(old);
         var upTo = Math.Min(delete.UpTo, head.Highest);
-        var purge = rows.View.Find(RowTable.Purges, delete.Id);
+        var purge = rows.View.Find(JournalTables.Purges, delete.Id);
         if (upTo > head.DeletedTo)
         {
             rows.Put((head with { DeletedTo = upTo }).ToRow(delete.Id.ToArray()), old);
@@ -30,16 +31,17 @@ internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budg
 
     public JournalResult Forget(ReadOnlyMemory<byte> id)
     {
-        var old = rows.View.Find(RowTable.Entities, id);
+        var old = rows.View.Find(JournalTables.Entities, id);
         var head = EntityHead.Of(old);
         JournalIds.Remove(rows, id, head);
         rows.Put(new EntityHead(head.Highest, head.Highest, IsListed: false) { IsEnding = true }.ToRow(id), old);
-        return new(Purge(rows.View.Find(RowTable.Purges, id) ?? BeginPurge(id, head)) ? Done : Unfinished);
+        return new(Purge(rows.View.Find(JournalTables.Purges, id) ?? BeginPurge(id, head)) ? Done : Unfinished);
     }
 
     public JournalResult Delete(JournalOperation.DeleteSnapshots delete)
     {
-        foreach (var row in rows.View.Range(RowTable.Snapshots, delete.Id, delete.Numbers.Least, delete.Numbers.Most))
+        foreach (var row in rows.View.Range(
+            JournalTables.Snapshots, delete.Id, delete.Numbers.Least, delete.Numbers.Most))
         {
             if (_left <= 0)
                 return new(Unfinished, row.Number);
@@ -55,7 +57,7 @@ internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budg
     }
 
     public JournalResult PurgeAny() => new(
-        rows.View.From(Row.Key(RowTable.Purges)).Where(row => row.Number != JournalIds.SweepNumber).All(Purge)
+        rows.View.From(Row.Key(JournalTables.Purges)).Where(row => row.Number != JournalIds.SweepNumber).All(Purge)
             ? Done
             : Unfinished);
 
@@ -69,7 +71,7 @@ internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budg
 
     private Row BeginPurge(ReadOnlyMemory<byte> id, EntityHead before)
     {
-        var purge = new Row(RowTable.Purges, id, 0, JournalFields.ValueOf(before.DeletedTo));
+        var purge = new Row(JournalTables.Purges, id, 0, JournalFields.ValueOf(before.DeletedTo));
         rows.Put(purge);
         rows.Head.Chores++;
         return purge;
@@ -79,21 +81,21 @@ internal sealed class JournalDeletes(RowStore rows, JournalParts parts, int budg
     private bool Purge(Row purge)
     {
         var (id, done) = (purge.Name, JournalFields.NumberIn(purge));
-        var entity = rows.View.Find(RowTable.Entities, id);
+        var entity = rows.View.Find(JournalTables.Entities, id);
         var head = EntityHead.Of(entity);
-        foreach (var number in rows.View.Range(RowTable.Numbers, id, done + 1, head.DeletedTo))
+        foreach (var number in rows.View.Range(JournalTables.Numbers, id, done + 1, head.DeletedTo))
         {
             if (_left <= 0)
             {
-                rows.Put(new Row(RowTable.Purges, id, 0, JournalFields.ValueOf(number.Number - 1)), purge);
+                rows.Put(new Row(JournalTables.Purges, id, 0, JournalFields.ValueOf(number.Number - 1)), purge);
                 return false;
             }
 
-            var stored = rows.View.Get(RowTable.Events, JournalFields.NumberIn(number));
+            var stored = rows.View.Get(JournalTables.Events, JournalFields.NumberIn(number));
             var tags = JournalEvent.Read(stored.Value)!.Tags;
             // A copy of the name, so that the deleted row does not keep the event in memory.
             foreach (var tag in tags)
-                rows.Remove(new Row(RowTable.Tags, tag.ToArray(), stored.Number, default));
+                rows.Remove(new Row(JournalTables.Tags, tag.ToArray(), stored.Number, default));
             rows.Remove(stored);
             rows.Remove(number);
             _left -= 1 + (stored.Value.Length / BytesOfAStep) + (tags.Length / TagsOfAStep);

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage.State;
+
 namespace Raft.Persistence.Machine;
 
 /// <summary>
@@ -8,18 +10,18 @@ namespace Raft.Persistence.Machine;
 /// </summary>
 internal static class JournalIds
 {
-    /// <summary>The number of the sweep's row in <see cref="RowTable.Purges"/>. Its value is the next offset.</summary>
+    /// <summary>The sweep's number in <see cref="JournalTables.Purges"/>. Its value is the next offset.</summary>
     public const long SweepNumber = 1;
 
     /// <summary>Leaves out the rows of forgotten ids.</summary>
-    public static IEnumerable<Row> Living(RowView view, IEnumerable<Row> listed) =>
+    public static IEnumerable<Row> Living(RowView<JournalHead> view, IEnumerable<Row> listed) =>
         SweepIn(view) is null ? listed : listed.Where(row => EntityHead.Of(EntityOf(view, row)).IsListedAt(row.Number));
 
     /// <summary>Takes an id off the list, at once or through the sweep.</summary>
-    public static void Remove(RowStore rows, ReadOnlyMemory<byte> id, EntityHead head)
+    public static void Remove(RowStore<JournalHead> rows, ReadOnlyMemory<byte> id, EntityHead head)
     {
         if (head.FirstOffset != 0)
-            rows.Remove(new Row(RowTable.Ids, default, head.FirstOffset, id));
+            rows.Remove(new Row(JournalTables.Ids, default, head.FirstOffset, id));
         else if (head.IsListed && SweepIn(rows.View) is null)
         {
             rows.Put(SweepFrom(0));
@@ -28,11 +30,11 @@ internal static class JournalIds
     }
 
     /// <summary>Continues the sweep, if there is one, for up to so many rows.</summary>
-    public static void Sweep(RowStore rows, long count)
+    public static void Sweep(RowStore<JournalHead> rows, long count)
     {
         if (count <= 0 || SweepIn(rows.View) is not { } sweep)
             return;
-        foreach (var listed in rows.View.From(Row.Key(RowTable.Ids, default, JournalFields.NumberIn(sweep))))
+        foreach (var listed in rows.View.From(Row.Key(JournalTables.Ids, default, JournalFields.NumberIn(sweep))))
         {
             if (count-- == 0)
             {
@@ -54,11 +56,12 @@ internal static class JournalIds
         rows.Head.Chores--;
     }
 
-    private static Row? SweepIn(RowView view) =>
-        view.Head.Chores == 0 ? null : view.Find(RowTable.Purges, default, SweepNumber);
+    private static Row? SweepIn(RowView<JournalHead> view) =>
+        view.Head.Chores == 0 ? null : view.Find(JournalTables.Purges, default, SweepNumber);
 
     private static Row SweepFrom(long offset) =>
-        new(RowTable.Purges, default, SweepNumber, JournalFields.ValueOf(offset));
+        new(JournalTables.Purges, default, SweepNumber, JournalFields.ValueOf(offset));
 
-    private static Row? EntityOf(RowView view, Row listed) => view.Find(RowTable.Entities, listed.Value);
+    private static Row? EntityOf(RowView<JournalHead> view, Row listed) =>
+        view.Find(JournalTables.Entities, listed.Value);
 }

@@ -10,12 +10,8 @@ namespace Raft.Persistence.Machine;
 /// </summary>
 internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 {
-    private const long LoadStepBytes = 32 << 20;
-
-    private RowStore _rows = new();
+    private readonly DurableRows<JournalHead> _state = new();
     private ClusterConfiguration _members = ClusterConfiguration.Empty;
-    private StateFolder<RowFile>? _folder;
-    private StateOpener<RowFile>? _opener;
 
     /// <summary>They must be the same on all nodes.</summary>
     public JournalLimits Limits { get; init; } = new();
@@ -25,11 +21,11 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
 
     public int Level => JournalOperation.Expect.Level;
 
-    public long StateBytes => _rows.Head.Rows.Bytes;
+    public long StateBytes => _state.Rows.Head.Rows.Bytes;
 
-    public long UncommittedBytes => _folder is null ? 0 : _rows.UncommittedBytes;
+    public long UncommittedBytes => _state.UncommittedBytes;
 
-    public ulong StateHash => _rows.Head.Hash;
+    public ulong StateHash => _state.Rows.Head.Hash;
 
     MachineAbilities IStateMachine.Abilities => new()
     {
@@ -37,10 +33,10 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         IsBuiltIn = true,
         StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
         Configure = members => _members = members,
-        Scrub = Scrub,
-        Shrink = () => _rows.File?.Shrink(),
+        Scrub = _state.Scrub,
+        Shrink = () => _state.Rows.File?.Shrink(),
         SupportedBytes = SupportedBytes,
-        Measure = _ => _folder is null ? new(_rows.MemoryBytes) : new(0, Changes: _rows.MemoryBytes),
+        Measure = _ => _state.Memory,
         ReserveFor = command =>
             JournalCommand.KindOf(command) == CommandKind.Reserved ? JournalLimits.ReserveBytes : 0,
     };
@@ -69,14 +65,14 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         var operations = JournalCommand.Read(command)
             ?? throw new CommandFailedException("the bytes are not a command of the journal");
         var lives = JournalLives.Of(context, _members);
-        lock (_rows.Gate)
-            return JournalResult.Write(new JournalWriter(_rows, context, lives, Limits).Apply(operations));
+        lock (_state.Rows.Gate)
+            return JournalResult.Write(new JournalWriter(_state.Rows, context, lives, Limits).Apply(operations));
     }
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
-        lock (_rows.Gate)
-            return Answer(_rows.View, JournalQuery.Read(query));
+        lock (_state.Rows.Gate)
+            return Answer(_state.Rows.View, JournalQuery.Read(query));
     }
 
     /// <remarks>
@@ -85,118 +81,29 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     /// </remarks>
     public Func<ReadOnlyMemory<byte>>? QueryInBackground(ReadOnlyMemory<byte> query)
     {
-        var (rows, asked) = (_rows, JournalQuery.Read(query));
-        return asked.IsFast(rows.OffsetOnDisk) ? null : () => rows.Read(view => Answer(view, asked));
+        var (rows, asked) = (_state.Rows, JournalQuery.Read(query));
+        return asked.IsFast(rows.HeadOnDisk.LastOffset) ? null : () => rows.Read(view => Answer(view, asked));
     }
 
-    /// <inheritdoc cref="RowStore.Read"/>
-    public T Read<T>(Func<RowView, T> read) => _rows.Read(read);
+    /// <inheritdoc cref="RowStore{THead}.Read"/>
+    public T Read<T>(Func<RowView<JournalHead>, T> read) => _state.Rows.Read(read);
 
-    public long Open(string folder, long memoryBytes) => (_opener = new(_folder = RowFile.FolderAt(folder))).Position;
+    public long Open(string folder, long memoryBytes) => _state.Open(folder);
 
-    public IStateChanges? CaptureChanges(long index) => _folder is null ? null : _rows.Capture(index, _folder);
+    public IStateChanges? CaptureChanges(long index) => _state.CaptureChanges(index);
 
-    public IMachineImage Capture()
-    {
-        var view = _rows.Open();
-        return new WholeImage(view.Disk, () => view);
-    }
+    public IMachineImage Capture() => _state.Capture();
 
-    public IMachineView OpenView()
-    {
-        var reader = _rows.File!.OpenView();
-        return new WholeImage(reader, reader.View);
-    }
+    public IMachineView OpenView() => _state.OpenView();
 
-    public void Resume(Stream changes, long index) => _opener!.Resume(
-        index,
-        fileAt => RowImage.Read(changes, read => fileAt(read.Since).Commit(read.Since, index, read.Head, read.Rows)),
-        file => _rows = new RowStore(file));
+    public void Resume(Stream changes, long index) => _state.Resume(changes, index);
 
     public void Restore(Stream image) => Restore(image, 0);
 
-    public void Restore(Stream image, long index)
-    {
-        _rows.Dispose();                        // the image is durable, and its file needs the room
-        if (_opener?.TakeAt(index, _ => true) is { } found)
-            Own(found, () => { });
-        else
-            RowImage.Read(image, read => Load(read, index));
-    }
+    public void Restore(Stream image, long index) => _state.Restore(image, index);
 
-    public byte[]? Scrub(byte[] from, long maxBytes)
-    {
-        using var reader = _rows.File?.OpenView();
-        var place = new CompactReader(from);    // without bytes it gives the first key
-        var start = Row.Key((RowTable)place.Byte(), place.Blob(), place.Number());
-        var rows = Row.Tables.Skip((int)start.Table + 1).Select(table => Row.Key(table)).Prepend(start)
-            .SelectMany(key => reader?.From(key, RowView.Forward) ?? []);
-        return rows.FirstOrDefault(row => (maxBytes -= row.Sum.Bytes) <= 0) is { } last
-            ? new CompactWriter().Byte((byte)last.Table).Blob(last.Name.Span).Number(last.Number + 1).Written.ToArray()
-            : null;
-    }
+    public void Dispose() => _state.Dispose();
 
-    public void Dispose()
-    {
-        _opener?.Dispose();
-        _rows.Dispose();
-    }
-
-    private ReadOnlyMemory<byte> Answer(RowView view, JournalQuery query) =>
+    private ReadOnlyMemory<byte> Answer(RowView<JournalHead> view, JournalQuery query) =>
         new JournalReader(view, Limits).Answer(query).ToBytes();
-
-    private void Load(RowImage image, long index)
-    {
-        if (image.Since != 0)
-            throw new InvalidDataException("The image has only the changes of a journal.");
-        if (_folder is null || index == 0)
-        {
-            var memory = new RowStore();
-            foreach (var row in image.Rows)
-                memory.Put(row);
-            (memory.Head, _rows) = (image.Head, memory);
-            return;
-        }
-
-        using var rows = image.Rows.GetEnumerator();
-        var (file, hasMore) = (_folder.Create(), true);
-        Own(file, () =>
-        {
-            while (hasMore)
-                file.Load(NextStep());
-            file.Commit(0, index, image.Head, []);
-        });
-
-        IEnumerable<Row> NextStep()
-        {
-            for (var bytes = 0L; bytes < LoadStepBytes && (hasMore = rows.MoveNext()); bytes += rows.Current.Sum.Bytes)
-                yield return rows.Current;
-        }
-    }
-
-    /// <summary>Makes a file the state, or closes it.</summary>
-    private void Own(RowFile file, Action fill)
-    {
-        try
-        {
-            fill();
-            _rows = new RowStore(file);
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
-    }
-
-    private sealed class WholeImage(RowReader? reader, Func<RowView> open) : IMachineView
-    {
-        public void WriteTo(Stream target)
-        {
-            var view = open();
-            new RowImage(0, view.Head, view.All()).WriteTo(target);
-        }
-
-        public void Dispose() => reader?.Dispose();
-    }
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 using static Raft.Persistence.Machine.JournalOutcome;
 
 namespace Raft.Persistence.Machine;
@@ -7,11 +8,11 @@ namespace Raft.Persistence.Machine;
 /// Uploads and snapshots. Each part belongs to exactly one of them, and its number is never used again. So a reader
 /// that fetches parts one by one cannot mix two snapshots.
 /// </summary>
-internal sealed class JournalParts(RowStore rows, long clockMs)
+internal sealed class JournalParts(RowStore<JournalHead> rows, long clockMs)
 {
     public JournalResult Add(JournalOperation.AddPart part)
     {
-        var old = part.Upload == 0 ? null : rows.View.Find(RowTable.Uploads, default, part.Upload);
+        var old = part.Upload == 0 ? null : rows.View.Find(JournalTables.Uploads, default, part.Upload);
         if (part.Upload != 0 && old is null)
             return new(Expired);
         var upload = old is null ? new Upload(default, part.Expected, 0) : Upload.Of(old);
@@ -27,11 +28,11 @@ internal sealed class JournalParts(RowStore rows, long clockMs)
     {
         if ((save.Upload == 0 ? Extend(Reserve(1), save.Bytes) : Take(save.Upload)) is not { } parts)
             return new(Expired);
-        var old = rows.View.Find(RowTable.Snapshots, save.Id, save.Number);
+        var old = rows.View.Find(JournalTables.Snapshots, save.Id, save.Number);
         if (old is not null)
             Remove(SnapshotEntry.Read(old.Value).Parts);
         var entry = new SnapshotEntry(parts, save.Ticks);
-        rows.Put(new Row(RowTable.Snapshots, save.Id, save.Number, entry.ToBytes()), old);
+        rows.Put(new Row(JournalTables.Snapshots, save.Id, save.Number, entry.ToBytes()), old);
         return new(Done);
     }
 
@@ -43,14 +44,14 @@ internal sealed class JournalParts(RowStore rows, long clockMs)
         var fits = parts.Sum.Bytes <= JournalLimits.OperationBytes;
         var whole = new CompactWriter(fits ? (int)parts.Sum.Bytes : 0);
         foreach (var number in fits ? parts.Numbers : [])
-            whole.Raw(rows.View.Get(RowTable.Parts, number).Value.Span);
+            whole.Raw(rows.View.Get(JournalTables.Parts, number).Value.Span);
         Remove(parts);
         return whole.Written;
     }
 
     public JournalResult Drop(long upload)
     {
-        if (rows.View.Find(RowTable.Uploads, default, upload) is { } row)
+        if (rows.View.Find(JournalTables.Uploads, default, upload) is { } row)
             Remove(End(row));
         return new(Done);
     }
@@ -58,24 +59,24 @@ internal sealed class JournalParts(RowStore rows, long clockMs)
     /// <summary>Removes the oldest upload if its sender has given it up.</summary>
     public void Expire(long afterMs)
     {
-        if (rows.View.From(Row.Key(RowTable.Uploads)).FirstOrDefault() is { } row
+        if (rows.View.From(Row.Key(JournalTables.Uploads)).FirstOrDefault() is { } row
             && clockMs - Upload.Of(row).ClockMs > afterMs)
             Remove(End(row));
     }
 
     public void Remove(PartRange parts) =>
-        rows.Remove(parts.Numbers.Select(number => Row.Key(RowTable.Parts, default, number)), parts.Sum);
+        rows.Remove(parts.Numbers.Select(number => Row.Key(JournalTables.Parts, default, number)), parts.Sum);
 
     private PartRange Reserve(long count) => new((rows.Head.LastPart += count) - count + 1, 0, default);
 
     private PartRange Extend(PartRange parts, ReadOnlyMemory<byte> bytes)
     {
-        var row = new Row(RowTable.Parts, default, parts.First + parts.Count, bytes);
+        var row = new Row(JournalTables.Parts, default, parts.First + parts.Count, bytes);
         rows.Put(row);
         return new PartRange(parts.First, parts.Count + 1, parts.Sum + row.Sum);
     }
 
-    private PartRange? Take(long number) => rows.View.Find(RowTable.Uploads, default, number) is { } row
+    private PartRange? Take(long number) => rows.View.Find(JournalTables.Uploads, default, number) is { } row
         && Upload.Of(row) is var whole && whole.Parts.Count == whole.Expected ? End(row) : null;
 
     private PartRange End(Row upload)

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Persistence.Machine;
 
@@ -79,7 +80,7 @@ internal readonly record struct EntityHead(long Highest, long DeletedTo, bool Is
         var value = new CompactWriter(8).Number(Highest).Number(DeletedTo).Flag(IsListed);
         if ((Born, FirstOffset, IsEnding) != default)
             value.Number(Born).Number(FirstOffset).Flag(IsEnding);
-        return new(RowTable.Entities, id, 0, value.Written);
+        return new(JournalTables.Entities, id, 0, value.Written);
     }
 }
 
@@ -115,7 +116,7 @@ internal readonly record struct Upload(PartRange Parts, long Expected, long Cloc
     }
 
     public Row ToRow() =>
-        new(RowTable.Uploads, default, Parts.First, Parts.Write().Number(Expected).Number(ClockMs).Written);
+        new(JournalTables.Uploads, default, Parts.First, Parts.Write().Number(Expected).Number(ClockMs).Written);
 }
 
 /// <summary>A snapshot of a persistent actor: where its bytes are, and its time.</summary>

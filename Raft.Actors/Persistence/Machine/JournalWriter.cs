@@ -1,12 +1,14 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 using static Raft.Persistence.Machine.JournalOperation;
 using static Raft.Persistence.Machine.JournalOutcome;
 
 namespace Raft.Persistence.Machine;
 
 /// <summary>Applies one command. It gives each event its offset, so none can appear behind a reader.</summary>
-internal sealed class JournalWriter(RowStore rows, CommandContext context, JournalLives? lives, JournalLimits limits)
+internal sealed class JournalWriter(
+    RowStore<JournalHead> rows, CommandContext context, JournalLives? lives, JournalLimits limits)
 {
     private const int EpochShift = 40;
 
@@ -82,7 +84,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
     {
         if (lives is not { } rules || operation is not IOfId subject || (guard is null && rows.Head.Chores == 0))
             return null;
-        var row = rows.View.Find(RowTable.Entities, subject.Id);
+        var row = rows.View.Find(JournalTables.Entities, subject.Id);
         var head = EntityHead.Of(row);
         if (guard is null)
             return head.IsEnding && operation.MayGrow ? Fenced : null;
@@ -95,7 +97,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
 
     /// <summary>The refusal of an actor that would forget events which it has never seen, or null.</summary>
     private JournalResult? Fence(Forget forget, Expect? expect) =>
-        expect is not null && rows.View.Find(RowTable.Entities, forget.Id) is { } row
+        expect is not null && rows.View.Find(JournalTables.Entities, forget.Id) is { } row
         && EntityHead.Of(row) is { IsEnding: false, Highest: var highest } && highest != expect.Highest
             ? new(Fenced, highest)
             : null;
@@ -124,7 +126,7 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
     private JournalResult Raise(
         ReadOnlyMemory<byte> id, long highest, IReadOnlyList<JournalEvent> events, long? expected = null)
     {
-        var old = rows.View.Find(RowTable.Entities, id);
+        var old = rows.View.Find(JournalTables.Entities, id);
         var head = old is null ? new EntityHead { Born = lives?.Position ?? 0 } : EntityHead.Of(old);
         if (expected is { } known && known != head.Highest)
             return new(Fenced, head.Highest);
@@ -132,17 +134,17 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
         id = old is not null && !old.Name.Equals(id) ? old.Name : id.ToArray();
         if (!head.IsListed && events.Count > 0)
         {
-            rows.Put(new Row(RowTable.Ids, default, rows.Head.LastOffset + 1, id));
+            rows.Put(new Row(JournalTables.Ids, default, rows.Head.LastOffset + 1, id));
             head = head with { IsListed = true, FirstOffset = lives is null ? 0 : rows.Head.LastOffset + 1 };
         }
 
         foreach (var one in events)
         {
             var offset = ++rows.Head.LastOffset;
-            rows.Put(new Row(RowTable.Events, default, offset, one.Bytes));
-            rows.Put(new Row(RowTable.Numbers, id, one.Number, JournalFields.ValueOf(offset)));
+            rows.Put(new Row(JournalTables.Events, default, offset, one.Bytes));
+            rows.Put(new Row(JournalTables.Numbers, id, one.Number, JournalFields.ValueOf(offset)));
             foreach (var tag in one.Tags)
-                rows.Put(new Row(RowTable.Tags, tag, offset, default));
+                rows.Put(new Row(JournalTables.Tags, tag, offset, default));
         }
 
         rows.Put((head with { Highest = Math.Max(head.Highest, highest) }).ToRow(id), old);
@@ -153,9 +155,9 @@ internal sealed class JournalWriter(RowStore rows, CommandContext context, Journ
     {
         foreach (var (one, offset) in import.Events.Zip(import.Offsets))
         {
-            var highest = EntityHead.Of(rows.View.Find(RowTable.Entities, one.Id)).Highest;
+            var highest = EntityHead.Of(rows.View.Find(JournalTables.Entities, one.Id)).Highest;
             if (offset <= rows.Head.LastOffset
-                || (one.Number <= highest && rows.View.Find(RowTable.Numbers, one.Id, one.Number) is not null))
+                || (one.Number <= highest && rows.View.Find(JournalTables.Numbers, one.Id, one.Number) is not null))
                 return new(Invalid, offset);
             rows.Head.LastOffset = offset - 1;
             Raise(one.Id, one.Number, [one]);

@@ -74,7 +74,7 @@ public sealed class JournalFileSpecs : IDisposable
     public void A_row_that_is_missing_in_any_table_is_found_at_the_start()
     {
         var sound = Closed();
-        foreach (var table in Row.Tables)
+        foreach (var table in JournalTables.Layout.Tables)
         {
             File.WriteAllBytes(Place, sound);
             using (var file = new Database(Place, 0, new DatabaseChecksums()))

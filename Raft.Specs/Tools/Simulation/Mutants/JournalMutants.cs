@@ -1,3 +1,4 @@
+using Raft.Actors.Storage.State;
 using Raft.Persistence.Machine;
 using Raft.Specs.Pure.Persistence;
 
@@ -46,13 +47,13 @@ internal static class JournalMutants
             "Remove(SnapshotEntry.Read(old.Value).Parts);", "Remove(default);") { Spec = Rules },
         new("a persistent actor's deleted row returns from the disk", nameof(RowLayer),
             "row.IsDeleted && old.IsNew", "row.IsDeleted") { Spec = Simulated },
-        new("a persistent actor's rows are invisible during their commit", nameof(RowView),
+        new("a persistent actor's rows are invisible during their commit", nameof(RowView<>),
             "Recent.Find(key) ?? Captured?.Find(key)", "Recent.Find(key)") { Spec = Simulated },
-        new("a persistent actor's rows are lost with a snapshot that was not saved", nameof(RowStore),
-            "_captured!.Copy()", "new RowLayer()") { Spec = Files },
-        new("a persistent actor's query sees a commit after its view", nameof(RowStore),
+        new("a persistent actor's rows are lost with a snapshot that was not saved", nameof(RowStore<>),
+            "_captured!.Copy()", "new RowLayer(THead.Layout)") { Spec = Files },
+        new("a persistent actor's query sees a commit after its view", nameof(RowStore<>),
             "reader?.Database.BeginView();", "reader?.Database.Run(\"BEGIN\");") { Spec = Files },
-        new("a persistent actor's missing row is not noticed at the start", nameof(RowView),
+        new("a persistent actor's missing row is not noticed at the start", nameof(RowView<>),
             "sum != Head.Rows", "sum.Bytes < 0") { Spec = Files },
     ];
 }

@@ -1,17 +1,17 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 
-namespace Raft.Persistence.Machine;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// The rows of one node, from a restore to the next. The node's thread changes them in memory, another thread commits
 /// those changes to the file, and further threads read.
 /// </summary>
-internal sealed class RowStore : IDisposable
+internal sealed class RowStore<THead> : IDisposable
+    where THead : struct, IRowHead<THead>
 {
     private readonly Stack<RowReader> _idle = [];       // as many as the node runs queries at a time
-    private JournalHead _head;
-    private RowLayer _recent = new();
+    private THead _head;
+    private RowLayer _recent = new(THead.Layout);
     private RowLayer? _captured;
     private RowReader? _reader;
     private bool _isClosed;
@@ -21,26 +21,26 @@ internal sealed class RowStore : IDisposable
     }
 
     /// <param name="file">A file with a whole state. The store owns it.</param>
-    public RowStore(RowFile file)
+    public RowStore(RowFile<THead> file)
     {
         using (var view = file.OpenView())
-            _head = view.View().Head;
-        (File, _reader, OffsetOnDisk) = (file, file.OpenReader(), _head.LastOffset);
+            _head = view.View<THead>().Head;
+        (File, _reader, HeadOnDisk) = (file, file.OpenReader(), _head);
     }
 
     /// <summary>Hold it for a whole command, and while you use <see cref="View"/>.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The file, or null before the first commit.</summary>
-    public RowFile? File { get; private set; }
+    public RowFile<THead>? File { get; private set; }
 
-    public ref JournalHead Head => ref _head;
+    public ref THead Head => ref _head;
 
     /// <summary>The present state.</summary>
-    public RowView View => new(_head, _recent, _captured, _reader);
+    public RowView<THead> View => new(_head, _recent, _captured, _reader);
 
-    /// <summary>All events after this offset are in memory.</summary>
-    public long OffsetOnDisk { get; private set; }
+    /// <summary>The head of the last commit. Hold <see cref="Gate"/> to read more than one field.</summary>
+    public THead HeadOnDisk { get; private set; }
 
     public long UncommittedBytes => _recent.Bytes;
 
@@ -68,7 +68,7 @@ internal sealed class RowStore : IDisposable
     /// Reads the present state on any thread. Commands and commits go on, and do not change the view.
     /// </summary>
     /// <exception cref="IOException">The store is closed.</exception>
-    public T Read<T>(Func<RowView, T> read)
+    public T Read<T>(Func<RowView<THead>, T> read)
     {
         var view = Open();
         try
@@ -93,7 +93,7 @@ internal sealed class RowStore : IDisposable
     }
 
     /// <summary>Opens such a view. The caller owns its reader.</summary>
-    public RowView Open()
+    public RowView<THead> Open()
     {
         // Within the lock no further changes are captured, so the disk cannot be ahead of the copy.
         lock (Gate)
@@ -102,17 +102,17 @@ internal sealed class RowStore : IDisposable
                 throw new IOException("this node is replacing its state, or has stopped");
             var reader = _reader is null ? null : _idle.TryPop(out var idle) ? idle : File!.OpenReader();
             reader?.Database.BeginView();
-            return new RowView(_head, _recent.Copy(), _captured, reader);
+            return new RowView<THead>(_head, _recent.Copy(), _captured, reader);
         }
     }
 
     /// <inheritdoc cref="IDurableStateMachine.CaptureChanges"/>
-    public IStateChanges Capture(long index, StateFolder<RowFile> folder)
+    public IStateChanges Capture(long index, StateFolder<RowFile<THead>> folder)
     {
         lock (Gate)
         {
-            (_captured, _recent) = (_recent.Copy(), new RowLayer());
-            return new Changes(this, new RowImage(File?.Position ?? 0, _head, _captured.All), index, folder);
+            (_captured, _recent) = (_recent.Copy(), new RowLayer(THead.Layout));
+            return new Changes(this, new RowImage<THead>(File?.Position ?? 0, _head, _captured.All), index, folder);
         }
     }
 
@@ -128,12 +128,12 @@ internal sealed class RowStore : IDisposable
         }
     }
 
-    private void Commit(RowImage changes, long index, StateFolder<RowFile> folder)
+    private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
     {
         (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
-            (_reader, _captured, OffsetOnDisk) = (reader, null, changes.Head.LastOffset);
+            (_reader, _captured, HeadOnDisk) = (reader, null, changes.Head);
     }
 
     private void Discard()
@@ -147,7 +147,8 @@ internal sealed class RowStore : IDisposable
         }
     }
 
-    private sealed class Changes(RowStore store, RowImage image, long index, StateFolder<RowFile> folder)
+    private sealed class Changes(
+        RowStore<THead> store, RowImage<THead> image, long index, StateFolder<RowFile<THead>> folder)
         : IStateChanges
     {
         public long Since => image.Since;

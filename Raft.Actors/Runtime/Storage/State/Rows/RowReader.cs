@@ -1,24 +1,28 @@
-using Raft.Actors.Storage.State;
+namespace Raft.Actors.Storage.State;
 
-namespace Raft.Persistence.Machine;
-
-/// <summary>Reads the rows of a <see cref="RowFile"/> and verifies each. One thread at a time may use it.</summary>
+/// <summary>Reads and verifies the rows of a <see cref="RowFile{THead}"/>. One thread at a time may use it.</summary>
 /// <param name="database">A connection. The reader owns it.</param>
-internal sealed class RowReader(Database database) : IDisposable
+/// <param name="layout">The tables of its file.</param>
+internal sealed class RowReader(Database database, RowLayout layout) : IDisposable
 {
     private const int Exact = 0;
 
     // For each table: backward, exact and forward. That of a scan is not here while it runs.
-    private readonly Statement?[] _unused = new Statement?[Row.Tables.Count * 3];
+    private readonly Statement?[] _unused = new Statement?[layout.Tables.Count * 3];
 
     public Database Database => database;
 
+    /// <summary>Binds the parameters of <see cref="RowTable.KeyCondition"/>.</summary>
+    public static Statement BindKey(Statement statement, Row key) =>
+        (key.Table.HasNames ? statement.Bind(4, key.Name.Span) : statement).Bind(1, key.Number);
+
     /// <summary>The state of the commit that this connection sees.</summary>
-    public RowView View()
+    public RowView<THead> View<THead>()
+        where THead : struct, IRowHead<THead>
     {
         var head = database.ReadHead();
         head?.Read7BitEncodedInt64();           // the position
-        return new RowView(head is null ? default : JournalHead.Read(head), new RowLayer(), null, this);
+        return new RowView<THead>(head is null ? default : THead.Read(head), new RowLayer(layout), null, this);
     }
 
     public Row? Find(Row key)
@@ -26,7 +30,7 @@ internal sealed class RowReader(Database database) : IDisposable
         var select = _unused[PlaceOf(key, Exact)] ??= database.Prepare(SelectOf(key.Table, Exact));
         try
         {
-            return RowFile.BindKey(select, key).Step() ? RowIn(select, key.Table, key.Name, key.Number) : null;
+            return BindKey(select, key).Step() ? RowIn(select, key.Table, key.Name, key.Number) : null;
         }
         finally
         {
@@ -37,12 +41,12 @@ internal sealed class RowReader(Database database) : IDisposable
     /// <summary>The rows of a table from a key on.</summary>
     public IEnumerable<Row> From(Row key, int direction)
     {
-        var (place, hasNames) = (PlaceOf(key, direction), RowFile.HasNames(key.Table));
+        var (place, hasNames) = (PlaceOf(key, direction), key.Table.HasNames);
         var select = _unused[place] ?? database.Prepare(SelectOf(key.Table, direction));
         _unused[place] = null;
         try
         {
-            RowFile.BindKey(select, key);
+            BindKey(select, key);
             for (var name = key.Name; select.Step();)
             {
                 if (hasNames && select.Blob(3) is var next && !next.SequenceEqual(name.Span))
@@ -70,14 +74,14 @@ internal sealed class RowReader(Database database) : IDisposable
             ? row
             : throw database.DamageOf($"a row of {table} has a wrong checksum");
 
-    private static int PlaceOf(Row key, int direction) => ((int)key.Table * 3) + direction + 1;
+    private static int PlaceOf(Row key, int direction) => (key.Table.Number * 3) + direction + 1;
 
     private static string SelectOf(RowTable table, int direction) =>
-        $"SELECT * FROM {table} WHERE " + (direction, RowFile.HasNames(table)) switch
+        $"SELECT * FROM {table} WHERE " + (direction, table.HasNames) switch
         {
-            (Exact, _) => RowFile.KeyOf(table),
-            (RowView.Forward, true) => "(name, number) >= (?4, ?1) ORDER BY name, number",
-            (RowView.Forward, false) => "number >= ?1 ORDER BY number",
+            (Exact, _) => table.KeyCondition,
+            (Row.Forward, true) => "(name, number) >= (?4, ?1) ORDER BY name, number",
+            (Row.Forward, false) => "number >= ?1 ORDER BY number",
             (_, true) => "(name, number) <= (?4, ?1) ORDER BY name DESC, number DESC",
             (_, false) => "number <= ?1 ORDER BY number DESC",
         };

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Raft.Persistence.Machine;
+namespace Raft.Actors.Storage.State;
 
 /// <summary>The rows that have changed since a commit, in memory.</summary>
 internal sealed class RowLayer
@@ -10,7 +10,8 @@ internal sealed class RowLayer
 
     private readonly ImmutableSortedSet<Row>.Builder[] _tables;
 
-    public RowLayer() => _tables = [.. Row.Tables.Select(_ => ImmutableSortedSet.CreateBuilder(Row.Order))];
+    public RowLayer(RowLayout layout) =>
+        _tables = [.. layout.Tables.Select(_ => ImmutableSortedSet.CreateBuilder(Row.Order))];
 
     private RowLayer(RowLayer other) =>
         (_tables, Bytes) = (Array.ConvertAll(other._tables, rows => rows.ToImmutable().ToBuilder()), other.Bytes);
@@ -21,15 +22,38 @@ internal sealed class RowLayer
     /// <summary>All rows in order, also the deleted ones.</summary>
     public IEnumerable<Row> All => _tables.SelectMany(rows => rows.ToImmutable());
 
+    /// <summary>Merges sorted rows of one table. An upper row hides the lower one with its key.</summary>
+    public static IEnumerable<Row> Over(IEnumerable<Row> upper, IEnumerable<Row> lower, int direction)
+    {
+        using var later = upper.GetEnumerator();
+        var hasLater = later.MoveNext();
+        foreach (var row in lower)
+        {
+            var isHidden = false;
+            while (hasLater && Row.Order.Compare(later.Current, row) * direction is <= 0 and var order)
+            {
+                isHidden = order == 0;
+                yield return later.Current;
+                hasLater = later.MoveNext();
+            }
+
+            if (!isHidden)
+                yield return row;
+        }
+
+        for (; hasLater; hasLater = later.MoveNext())
+            yield return later.Current;
+    }
+
     /// <summary>A copy that shares the memory. Any threads may read it, as long as none changes it.</summary>
     public RowLayer Copy() => new(this);
 
-    public Row? Find(Row key) => _tables[(int)key.Table].TryGetValue(key, out var found) ? found : null;
+    public Row? Find(Row key) => _tables[key.Table.Number].TryGetValue(key, out var found) ? found : null;
 
     /// <summary>The rows of a table from a key on, also the deleted ones. Later changes do not affect them.</summary>
     public IEnumerable<Row> From(Row key, int direction)
     {
-        var rows = _tables[(int)key.Table].ToImmutable();
+        var rows = _tables[key.Table.Number].ToImmutable();
         var at = rows.IndexOf(key);
         for (at = at >= 0 ? at : ~at + Math.Min(0, direction); at >= 0 && at < rows.Count; at += direction)
             yield return rows[at];
@@ -42,7 +66,7 @@ internal sealed class RowLayer
     /// <param name="isNew">Whether the state has no row with this key.</param>
     public void Put(Row row, bool isNew)
     {
-        var rows = _tables[(int)row.Table];
+        var rows = _tables[row.Table.Number];
         row.IsNew = isNew;
         if (!isNew || !rows.Add(row))
         {

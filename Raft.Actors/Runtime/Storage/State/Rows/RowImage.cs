@@ -1,29 +1,30 @@
 using System.Text;
 using Raft.Actors.Machines;
 
-namespace Raft.Persistence.Machine;
+namespace Raft.Actors.Storage.State;
 
-/// <summary>The bytes of a whole journal, or of its changes since a commit.</summary>
+/// <summary>The bytes of a whole state, or of its changes since a commit.</summary>
 /// <param name="Since">The position of that commit, or 0.</param>
 /// <param name="Head">The state without the rows.</param>
 /// <param name="Rows">The rows. Those of an image that is being read can be used once.</param>
-internal sealed record RowImage(long Since, JournalHead Head, IEnumerable<Row> Rows) : IMachineImage
+internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> Rows) : IMachineImage
+    where THead : struct, IRowHead<THead>
 {
     private const byte Deleted = 0x80, End = 0xFF;
     private const int BufferBytes = 32 << 10;
 
     /// <exception cref="InvalidDataException">The bytes are not such an image. The rows can throw it too.</exception>
-    public static void Read(Stream source, Action<RowImage> use)
+    public static void Read(Stream source, Action<RowImage<THead>> use)
     {
         try
         {
             using var reader = new BinaryReader(new BufferedStream(source, BufferBytes), Encoding.UTF8, true);
-            var (head, since) = (JournalHead.Read(reader), reader.Read7BitEncodedInt64());
-            use(new RowImage(since, head, RowsIn(reader, since == 0 ? head.Rows : null)));
+            var (head, since) = (THead.Read(reader), reader.Read7BitEncodedInt64());
+            use(new RowImage<THead>(since, head, RowsIn(reader, since == 0 ? head.Rows : null)));
         }
         catch (Exception broken) when (broken is EndOfStreamException or FormatException)
         {
-            throw new InvalidDataException("The image of the journal is incomplete or damaged.", broken);
+            throw new InvalidDataException($"The image of the {THead.Layout.Name} is incomplete or damaged.", broken);
         }
     }
 
@@ -34,7 +35,7 @@ internal sealed record RowImage(long Since, JournalHead Head, IEnumerable<Row> R
         var bytes = new CompactWriter().Number(Since);
         foreach (var row in Rows)
         {
-            bytes.Byte((byte)((byte)row.Table | (row.IsDeleted ? Deleted : 0)))
+            bytes.Byte((byte)(row.Table.Number | (row.IsDeleted ? Deleted : 0)))
                 .Blob(row.Name.Span).Number(row.Number).Blob(row.Value.Span);
             if (bytes.Written.Length < BufferBytes)
                 continue;
@@ -50,8 +51,8 @@ internal sealed record RowImage(long Since, JournalHead Head, IEnumerable<Row> R
         var sum = default(RowSum);
         while (reader.ReadByte() is not End and var kind)
         {
-            var table = (kind & ~Deleted) < Row.Tables.Count
-                ? (RowTable)(kind & ~Deleted)
+            var table = (kind & ~Deleted) < THead.Layout.Tables.Count
+                ? THead.Layout.Tables[kind & ~Deleted]
                 : throw new FormatException("unknown table");
             var (name, number, value) = (Blob(reader), reader.Read7BitEncodedInt64(), Blob(reader));
             var row = kind >= Deleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
@@ -66,7 +67,7 @@ internal sealed record RowImage(long Since, JournalHead Head, IEnumerable<Row> R
     private static byte[] Blob(BinaryReader reader)
     {
         var length = reader.Read7BitEncodedInt();
-        if (length is < 0 or > JournalLimits.OperationBytes)
+        if (length < 0 || length > THead.Layout.MaxFieldBytes)
             throw new FormatException("impossible length");
         return reader.ReadBytes(length) is var bytes && bytes.Length == length
             ? bytes

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Persistence.Machine;
 
@@ -10,10 +11,12 @@ namespace Raft.Persistence.Machine;
 /// <param name="Chores">The number of uploads and purges in progress. Without any, no command looks for them.</param>
 /// <param name="IsImporting">Whether an import has begun and has not been confirmed.</param>
 internal record struct JournalHead(
-    RowSum Rows, long LastOffset, long LastPart, int Epoch, long Chores, bool IsImporting)
+    RowSum Rows, long LastOffset, long LastPart, int Epoch, long Chores, bool IsImporting) : IRowHead<JournalHead>
 {
     // The letters tell it from the image of another state machine.
     private const int Format = 'J' | ('N' << 8) | ('L' << 16) | (1 << 24);
+
+    public static RowLayout Layout => JournalTables.Layout;
 
     public readonly ulong Hash =>
         new FieldHash(Rows.Hash).And(LastOffset).And(LastPart).And(Epoch).And(Chores).And(IsImporting).Value;

@@ -1,14 +1,13 @@
-namespace Raft.Persistence.Machine;
+namespace Raft.Actors.Storage.State;
 
-/// <summary>A journal at one position: its changes in memory, over the rows on the disk.</summary>
+/// <summary>A state at one position: its changes in memory, over the rows on the disk.</summary>
 /// <param name="Head">The state without the rows.</param>
 /// <param name="Recent">The changes since the last capture.</param>
 /// <param name="Captured">The changes that are being committed. The disk may have them already.</param>
 /// <param name="Disk">The disk, or null before the first commit.</param>
-internal readonly record struct RowView(JournalHead Head, RowLayer Recent, RowLayer? Captured, RowReader? Disk)
+internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowLayer? Captured, RowReader? Disk)
+    where THead : struct, IRowHead<THead>
 {
-    public const int Forward = 1, Backward = -1;
-
     public Row? Find(RowTable table, ReadOnlyMemory<byte> name, long number = 0)
     {
         var key = Row.Key(table, name, number);
@@ -22,20 +21,20 @@ internal readonly record struct RowView(JournalHead Head, RowLayer Recent, RowLa
 
     /// <summary>The rows of a name with numbers in a range, including both ends.</summary>
     public IEnumerable<Row> Range(
-        RowTable table, ReadOnlyMemory<byte> name, long least, long most, int direction = Forward) => least > most
+        RowTable table, ReadOnlyMemory<byte> name, long least, long most, int direction = Row.Forward) => least > most
         ? []
-        : Merged(Row.Key(table, name, direction == Forward ? least : most), direction)
+        : Merged(Row.Key(table, name, direction == Row.Forward ? least : most), direction)
             .TakeWhile(row => row.Number >= least && row.Number <= most && row.Name.Span.SequenceEqual(name.Span))
             .Where(row => !row.IsDeleted);
 
     /// <summary>The rows of a table from a key on.</summary>
-    public IEnumerable<Row> From(Row key) => Merged(key, Forward).Where(row => !row.IsDeleted);
+    public IEnumerable<Row> From(Row key) => Merged(key, Row.Forward).Where(row => !row.IsDeleted);
 
     /// <summary>All rows. After the last one it throws if they are not those that the head counts.</summary>
     public IEnumerable<Row> All()
     {
         var sum = default(RowSum);
-        foreach (var table in Row.Tables)
+        foreach (var table in THead.Layout.Tables)
         {
             foreach (var row in From(Row.Key(table)))
             {
@@ -48,36 +47,15 @@ internal readonly record struct RowView(JournalHead Head, RowLayer Recent, RowLa
             throw DamageOf("its rows are not those that were written");
     }
 
-    private static IEnumerable<Row> Over(IEnumerable<Row> upper, IEnumerable<Row> lower, int direction)
-    {
-        using var later = upper.GetEnumerator();
-        var hasLater = later.MoveNext();
-        foreach (var row in lower)
-        {
-            var isHidden = false;
-            while (hasLater && Row.Order.Compare(later.Current, row) * direction is <= 0 and var order)
-            {
-                isHidden = order == 0;
-                yield return later.Current;
-                hasLater = later.MoveNext();
-            }
-
-            if (!isHidden)
-                yield return row;
-        }
-
-        for (; hasLater; hasLater = later.MoveNext())
-            yield return later.Current;
-    }
-
-    private IEnumerable<Row> Merged(Row key, int direction)
+    /// <summary>The rows of a table from a key on, also the deleted ones.</summary>
+    public IEnumerable<Row> Merged(Row key, int direction)
     {
         var rows = Recent.From(key, direction);
         if (Captured is not null)
-            rows = Over(rows, Captured.From(key, direction), direction);
-        return Disk is null ? rows : Over(rows, Disk.From(key, direction), direction);
+            rows = RowLayer.Over(rows, Captured.From(key, direction), direction);
+        return Disk is null ? rows : RowLayer.Over(rows, Disk.From(key, direction), direction);
     }
 
     private InvalidDataException DamageOf(string problem) =>
-        Disk?.Database.DamageOf(problem) ?? new InvalidDataException($"The journal in memory is damaged: {problem}");
+        Disk?.Database.DamageOf(problem) ?? new InvalidDataException($"The rows in memory are damaged: {problem}");
 }
