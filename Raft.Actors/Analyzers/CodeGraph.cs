@@ -15,7 +15,7 @@ internal sealed class CodeGraph(ISymbol start)
 {
     private readonly ConcurrentQueue<(ISymbol From, ISymbol To)> _edges = new();
     private readonly ConcurrentQueue<(ISymbol Function, bool IsReplicated, Access Access)> _handlers = new();
-    private readonly ConcurrentQueue<ISymbol> _conversions = new();
+    private readonly ConcurrentQueue<ISymbol> _conversions = new(), _ofTables = new();
     private readonly ConcurrentQueue<
         (ISymbol Owner, DiagnosticDescriptor Rule, Location At, string Name, ISymbol? Suspect)> _mistakes = new();
 
@@ -45,6 +45,8 @@ internal sealed class CodeGraph(ISymbol start)
         var operation = context.Operation;
         if (OwnerOf(operation, context.ContainingSymbol) is not { } owner)
             return;
+        if (TableCode.ChangedBy(operation) is { } kept)
+            Warn(owner, Rules.StaticState, operation, kept.Name);
         switch (operation)
         {
             case IAnonymousFunctionOperation lambda:
@@ -91,12 +93,16 @@ internal sealed class CodeGraph(ISymbol start)
         var confirmed = new HashSet<ISymbol>(_confirmed, SymbolEqualityComparer.Default);
         var replicated = Reach(edges, _handlers.Where(one => one.IsReplicated).Select(one => one.Function)
             .Concat(Roots.TypesIn(_states, _declared)).Append(start));
-        var converting = Reach(edges, _conversions);
+        var (converting, ofTables) = (Reach(edges, _conversions), Reach(edges, _ofTables));
         foreach (var (owner, broken, at, name, suspect) in _mistakes)
         {
-            if (replicated.Contains(owner) && (suspect is null || confirmed.Contains(suspect)))
+            if (suspect is not null && !confirmed.Contains(suspect))
+                continue;
+            if (replicated.Contains(owner))
                 context.ReportDiagnostic(
                     Diagnostic.Create(converting.Contains(owner) ? Rules.InConversion(broken) : broken, at, name));
+            else if (ofTables.Contains(owner) && !TableCode.IsCaptured(owner) && Rules.InTables(broken) is { } advised)
+                context.ReportDiagnostic(Diagnostic.Create(advised, at, name));
         }
 
         foreach (var allowed in new[] { Access.Read, Access.None })
@@ -215,13 +221,16 @@ internal sealed class CodeGraph(ISymbol start)
     {
         if (Roots.HandlersOf(call.TargetMethod) is not var (isReplicated, access))
             return;
+        var hasTables = TableCode.IsMachine(call.Instance?.Type);
         foreach (var (function, at) in Roots.HandlersIn(call))
         {
-            _handlers.Enqueue((function.OriginalDefinition, isReplicated, access));
+            _handlers.Enqueue((function.OriginalDefinition, isReplicated && !hasTables, access));
+            if (hasTables && access != Access.None)
+                _ofTables.Enqueue(function.OriginalDefinition);
             if (Roots.AddsConversion(call.TargetMethod))
                 _conversions.Enqueue(function.OriginalDefinition);
             if (isReplicated && function is IMethodSymbol { IsAsync: true })
-                Warn(start, Rules.Asynchrony, at, "This handler");
+                Warn(hasTables ? function.OriginalDefinition : start, Rules.Asynchrony, at, "This handler");
         }
     }
 

@@ -73,7 +73,9 @@ internal static class Mistakes
 
     /// <summary>What a use of a member needs of its handler.</summary>
     public static Access AccessOf(IOperation use, ISymbol member) =>
-        NameOf(member.ContainingType) != Roots.Machine ? Access.None : member.Name switch
+        NameOf(member.ContainingType) == TableCode.Table
+            ? member.Name is "Set" or "Remove" ? Access.Change : Access.Read
+        : NameOf(member.ContainingType) != Roots.Machine ? Access.None : member.Name switch
         {
             "State" => Values.IsWritten(use) ? Access.Change : Access.Read,
             "Context" or "Emit" or "StartTimer" or "StartTimerAt" or "CancelTimer" => Access.Change,

@@ -80,6 +80,16 @@ internal static class Rules
                 + "value from the old state, or leave it empty and set it with a command after the activation")
             : rule;
 
+    /// <summary>A rule with the advice for the handlers of tables, or null if they may break it.</summary>
+    public static DiagnosticDescriptor? InTables(DiagnosticDescriptor rule) => rule.Id switch
+    {
+        "RAFT005" => "{0} would block the node, and also run for a command that is not committed. Emit an effect",
+        "RAFT006" => "{0} waits or continues on another thread, which a handler must not do. Emit an effect",
+        "RAFT007" => "{0} can change, but is not replicated. Move it into a table, or make it readonly and immutable",
+        "RAFT008" => "{0} returns a changed copy, which is discarded. Put the result into the row, and call Set",
+        _ => null,
+    } is { } message ? Failure(rule.Id, $"{rule.Title}", message) : null;
+
     private static DiagnosticDescriptor Failure(string id, string title, string message) => new(
         id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
         "Each kind of handler can use only a part of its state machine.",

@@ -16,9 +16,6 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class JsonFormat
 {
-    /// <summary>The problem of a read that has found a null.</summary>
-    public const string IsNull = "it is null";
-
     private const int MaxDepth = 256, MaxKeptBytes = 64 << 10;
 
     /// <summary>Version 0.3.0 did not count the levels of collections below a state's deepest object.</summary>
@@ -185,21 +182,43 @@ internal sealed class JsonFormat
         return json.WrittenSpan;
     }
 
+    /// <summary>Writes a row or a key. Unlike a message, a subclass has its name within the JSON.</summary>
+    public byte[] WriteValue(object value, Type declared)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        _refusesNull = true;
+        try
+        {
+            using var writer = new Utf8JsonWriter(json, _writing);
+            JsonSerializer.Serialize(writer, value, ContractOf(declared));
+        }
+        finally
+        {
+            _refusesNull = false;
+        }
+
+        return json.WrittenSpan.ToArray();
+    }
+
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
+    public (object? Value, string Problem) Read(string name, ReadOnlyMemory<byte> json, Type expected) =>
+        Read(name, json, expected, isReply: false, out _);
+
+    /// <summary>The same, and tells a sound null from a failure.</summary>
     public (object? Value, string Problem) Read(
-        string name, ReadOnlyMemory<byte> json, Type expected, bool isReply = false) =>
-        Read(name, expected, (json, isReply), static (from, type) => type.Flat?.Read(from.json.Span)
+        string name, ReadOnlyMemory<byte> json, Type expected, bool isReply, out bool isNull) =>
+        Read(name, expected, (json, isReply), out isNull, static (from, type) => type.Flat?.Read(from.json.Span)
             ?? type.Atom?.Read(from.json.Span)
             ?? JsonSerializer.Deserialize(from.json.Span, from.isReply ? type.ContractOfReply : type.Contract));
 
     /// <summary>Reads an object of any size, or returns the reason why it cannot.</summary>
     public (object? Value, string Problem) Read(string name, Stream json, long length, Type expected) =>
-        Read(name, expected, json, (json, known) => new JsonStream(json, length, _options).Read(known.Type));
+        Read(name, expected, json, out _, (json, known) => new JsonStream(json, length, _options).Read(known.Type));
 
     /// <summary>Compares the JSON of an immutable object with it. Returns the check, or why it cannot read.</summary>
     public (ReadBackCheck? Check, string Problem) Compare(
         string name, Stream json, long length, Type expected, object value) =>
-        Read(name, expected, json, (json, known) =>
+        Read(name, expected, json, out _, (json, known) =>
         {
             var check = new ReadBackCheck();
             check.Compare(new JsonStream(json, length, _options, check), known.Type, value);
@@ -215,14 +234,17 @@ internal sealed class JsonFormat
     private KnownType Known(Type type) => _known.GetOrAdd(type, static (one, format) => new(one, format), this);
 
     private (TRead? Value, string Problem) Read<T, TRead>(
-        string name, Type expected, T json, Func<T, KnownType, TRead?> read)
+        string name, Type expected, T json, out bool isNull, Func<T, KnownType, TRead?> read)
         where TRead : class
     {
+        isNull = false;
         if (Known(expected).Named(name) is not { } type)
             return (null, $"no {TypeNames.Show(expected)} has the [RaftType] '{name}'");
         try
         {
-            return (read(json, type), IsNull);
+            var value = read(json, type);
+            isNull = value is null;
+            return (value, "it is null");
         }
         catch (Exception broken) when (broken is not OutOfMemoryException && !(json is Stream && IsOfTheDisk(broken)))
         {

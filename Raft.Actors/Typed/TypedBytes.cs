@@ -24,7 +24,7 @@ internal readonly record struct Decoded(object? Value, string Problem)
     public int Level { get; init; }
 
     /// <summary>Whether the bytes are sound, and have a null.</summary>
-    public bool IsNull => IsJson && Value is null && Problem == JsonFormat.IsNull;
+    public bool IsNull { get; init; }
 
     /// <summary>The reason to stop at a command of the log.</summary>
     public InvalidDataException UnreadableCommand() =>
@@ -322,14 +322,21 @@ internal sealed class TypedBytes
         var (manifest, inner) = (NameOf(name.Span), new CompactReader(bytes));
         var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
         using var culture = InvariantScope.Begin(_json is { IsClosed: true });
+        var isNull = false;
         var (value, problem) = id switch
         {
             JsonId when _json is null => (null, $"'{manifest}' has a [RaftType], and this version has none"),
-            JsonId => _json.Read(manifest, inner.Blob(), expected, isReply: purpose == Purpose.Answer),
+            JsonId => _json.Read(manifest, inner.Blob(), expected, purpose == Purpose.Answer, out isNull),
             _ when _akka is null => (null, "Akka's serialization wrote it. To read it, pass the ActorSystem to the "
                 + "constructor of TypedMachine, and set FromAkka = true in the [RaftType] of each old command"),
             _ => _akka.Read(id, manifest, bytes, expected, purpose),
         };
-        return new Decoded(value, problem) { IsUnknown = value is null, IsJson = id == JsonId, Level = level };
+        return new Decoded(value, problem)
+        {
+            IsUnknown = value is null,
+            IsJson = id == JsonId,
+            IsNull = isNull,
+            Level = level,
+        };
     }
 }

@@ -39,7 +39,46 @@ public static class RaftSimulation
         Action<TState>? invariant = null,
         int seeds = DefaultSeeds,
         int firstSeed = 1)
-        where TState : notnull
+        where TState : notnull =>
+        Run(
+            machine, command, query, tested => invariant?.Invoke((TState)((IObjectMachine)tested).State),
+            (seeds, firstSeed));
+
+    /// <summary>
+    /// Tests a <see cref="RaftTableMachine"/> in the same way. Its queries must depend only on the tables. A seed
+    /// repeats only if its commands take their time and GUIDs from their context.
+    /// </summary>
+    /// <param name="machine">Returns a new, empty state machine each time. Called on several threads.</param>
+    /// <param name="command">Creates a command with only these random numbers. Called on several threads.</param>
+    /// <param name="query">Creates a query in the same way, or null for no queries.</param>
+    /// <param name="invariant">A query of the machine that must return true after each command, or null.</param>
+    /// <param name="seeds">The number of simulated clusters, at least 1.</param>
+    /// <param name="firstSeed">The first seed. To repeat a failed seed, pass it together with <c>seeds: 1</c>.</param>
+    /// <exception cref="RaftSimulationException">A seed failed. The message has the reason.</exception>
+    public static void Run(
+        Func<RaftTableMachine> machine,
+        Func<Random, IAnyRaftCommand> command,
+        Func<Random, IRaftRequest>? query = null,
+        IRaftQuery<bool>? invariant = null,
+        int seeds = DefaultSeeds,
+        int firstSeed = 1)
+    {
+        Run(machine, command, query, Check, (seeds, firstSeed));
+
+        void Check(IStateMachine tested)
+        {
+            if (invariant is null)
+                return;
+            var bytes = ((IObjectMachine)tested).Bytes;
+            var answer = tested.Query(bytes.WriteJson(invariant, invariant.GetType(), Purpose.Command));
+            if (bytes.ReadAnswer(answer, typeof(bool)) is { Value: not true } read)
+                throw new MachineFault(read.Value is null ? read.Problem : $"{invariant} returns false");
+        }
+    }
+
+    private static void Run(
+        Func<RaftMachine> machine, Func<Random, IAnyRaftCommand> command, Func<Random, IRaftRequest>? query,
+        Action<IStateMachine> invariant, (int Count, int First) seeds)
     {
         var (handlers, tick) = (machine().Core.Handlers, new MachineEntry(EntryCause.Tick).Write());
         Run(
@@ -49,10 +88,10 @@ public static class RaftSimulation
                 random => query?.Invoke(random) is { } asked
                     ? handlers.Bytes.WriteJson(asked, asked.GetType(), Purpose.Command)
                     : default,
-                tested => invariant?.Invoke((TState)((IObjectMachine)tested).State),
+                invariant,
                 written => BytesText.Of(handlers, written)),
-            seeds,
-            firstSeed);
+            seeds.Count,
+            seeds.First);
     }
 
     /// <summary>Tests a <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/>.</summary>
@@ -145,7 +184,7 @@ public static class RaftSimulation
             MachineVersion.Of("old", oldMachine, oldCommand), MachineVersion.Of("new", newMachine, newCommand), seeds,
             firstSeed);
 
-    /// <summary>Tests a rolling upgrade of a <see cref="RaftMachine{TState}"/>, with its timers and effects.</summary>
+    /// <summary>Tests a rolling upgrade of a <c>RaftMachine</c> or of tables, with its timers and effects.</summary>
     /// <param name="oldMachine">Returns a new, empty state machine of the old version each time.</param>
     /// <param name="oldCommand">Creates a command of the old version with only these random numbers.</param>
     /// <param name="newMachine">Returns a new, empty state machine of the new version each time.</param>

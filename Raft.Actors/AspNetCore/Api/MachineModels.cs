@@ -23,9 +23,17 @@ internal sealed record ClockBody(string Node, DateTimeOffset NodeTime, DateTimeO
 /// <summary>The entry that has reset the stored time of day, and how far that has gone back.</summary>
 internal sealed record ClockResetBody(long Index, long BackMs);
 
+/// <summary>The tables of a group.</summary>
+internal sealed record TablesBody(IReadOnlyList<Actors.Machines.TableSummary> Items);
+
+/// <summary>The entry that has dropped an index, or has begun its build.</summary>
+internal sealed record IndexChangedBody(long Index);
+
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(FailuresBody))]
 [JsonSerializable(typeof(DismissedBody))]
+[JsonSerializable(typeof(TablesBody))]
+[JsonSerializable(typeof(IndexChangedBody))]
 [JsonSerializable(typeof(ClockBody))]
 [JsonSerializable(typeof(ClockResetBody))]
 internal sealed partial class MachineJson : JsonSerializerContext

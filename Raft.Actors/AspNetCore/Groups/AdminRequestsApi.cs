@@ -62,7 +62,7 @@ internal static class AdminRequestsApi
     }
 
     /// <summary>Returns null after an answer with the error.</summary>
-    private static async Task<CommandAnswer.Committed?> Order(
+    public static async Task<CommandAnswer.Committed?> Order(
         GroupSite site, HttpContext context, ReadOnlyMemory<byte> order, ListRequest asked)
     {
         var answer = await site.Group.Client.Execute(order, asked.Timeout, context.RequestAborted);

@@ -40,6 +40,11 @@ internal sealed class ContentsApi
         ("DELETE", "/v1/failures", AdminRequestsApi.Dismiss),
         ("GET", "/v1/clock", AdminRequestsApi.Clock),
         ("POST", "/v1/clock/reset", AdminRequestsApi.ResetClock),
+        ("GET", "/v1/tables", TablesApi.List),
+        ("DELETE", "/v1/indexes/{name}", (site, context) =>
+            TablesApi.ChangeIndex(site, context, TableRequestKind.DropIndex)),
+        ("POST", "/v1/indexes/{name}/rebuild", (site, context) =>
+            TablesApi.ChangeIndex(site, context, TableRequestKind.RebuildIndex)),
         ("GET", "/v1/journal/ids", Ids),
         ("GET", "/v1/journal/events", (site, context) => OfId(site, context, journal => journal.Events)),
         ("GET", "/v1/journal/snapshots", (site, context) => OfId(site, context, journal => journal.Snapshots)),
@@ -60,6 +65,7 @@ internal sealed class ContentsApi
         ["next"] = part.Next,
         ["total"] = part.Total,
         ["note"] = part.Note,
+        ["isPartial"] = part.IsPartial,
     });
 
     public static async Task Send(HttpContext context, JsonObject body)

@@ -191,6 +191,9 @@ internal sealed class Replica
     /// <summary>Whether a member's time of day is wrong. A leader avoids such a successor too.</summary>
     internal Func<NodeId, bool> HasWrongClock { get; init; } = _ => false;
 
+    /// <summary>Whether a member has shown that its release can use the state, so that it may vote or lead.</summary>
+    internal Func<NodeId, bool> IsCompatible { get; init; } = _ => true;
+
     /// <summary>
     /// The library feature level to which the next command raises the log if all members support it; or 0.
     /// </summary>

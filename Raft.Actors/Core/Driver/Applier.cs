@@ -344,7 +344,8 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         }
         catch (CommandFailedException failed)
         {
-            return failed.IsTemporary
+            return failed.TooOld is { } nodes ? new CommandAnswer.NeedsUpgrade(failed.Message, nodes)
+                : failed.IsTemporary
                 ? new CommandAnswer.NotCommitted(failed.Message)
                 : new CommandAnswer.Failed(position, entry.Term, failed.Message);
         }
@@ -375,5 +376,8 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
 
 /// <summary>The log needs a higher feature level than this version of the node has.</summary>
 internal sealed class TooOldException(int needed, int known, string of = "") : Exception(
-    $"the log of this cluster needs the feature level {needed}{of}, and this version of the node knows levels up to "
+    needed == FeatureLevel.Tables
+    ? "this group has tables, and this release's state machine is no RaftTableMachine. The data is not damaged: start "
+    + "a release with that base class"
+    : $"the log of this cluster needs the feature level {needed}{of}, and this version of the node knows levels up to "
     + $"{known}. Start the node with the version of the other nodes, or a newer one");

@@ -125,7 +125,10 @@ internal sealed partial class NodeDriver
             new FeatureLevel(Applier.MachineLevel, Settings.LibraryLevel))
         {
             Image = latest is null ? null : _snapshots.Whole.Latest?.Snapshot,
-            Rehearse = Abilities.Rehearsal is { } own ? new BatchRehearsal(this, own, _observer, _random).Run : null,
+            Rehearse = Abilities.Rehearsal is { } own
+                ? new BatchRehearsal(this, this, own, _observer, _random).Run
+                : null,
+            IsCompatible = member => Tables?.IsCompatible(member) != false,
             HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
             WantedLibraryLevel = Abilities.PendingWork is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,

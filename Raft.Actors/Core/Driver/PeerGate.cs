@@ -43,7 +43,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private Replica Replica => node.Role.Replica;
 
-    private bool IsReluctant => Replica.IsLeaving || SlowDisk.IsSlow(effects.WriteDelay);
+    private bool IsReluctant => Replica.IsLeaving || SlowDisk.IsSlow(effects.WriteDelay) || node.Tables?.Report == 0;
 
     /// <summary>
     /// How long a silent stranger keeps the alarm on: long enough for it to reconnect after a broken connection.
@@ -62,7 +62,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             LibraryLevel = node.Settings.LibraryLevel,
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
-            StoredVersion = node.Succession?.StoredVersion ?? 0,
+            StoredVersion = node.Succession?.StoredVersion ?? node.Tables?.Report ?? 0,
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0),
@@ -109,6 +109,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             node.Memory.Heard(received.From, received.Shortage);
             node.WallClock.Heard(received);
             node.Succession?.Heard(received);
+            node.Tables?.Heard(received);
             pool.Heard(received);
             return true;
         }

@@ -9,6 +9,9 @@ namespace Raft.Actors.Machines;
 /// <param name="Note">What the reader should know about the list, as a sentence; or null.</param>
 internal sealed record ListPart(IReadOnlyList<JsonObject> Items, long? Next, long? Total = null, string? Note = null)
 {
+    /// <summary>Whether the list is still being read, so that a later request gets a better one.</summary>
+    public bool IsPartial { get; init; }
+
     /// <summary>The part of a list that begins at a position, from 0.</summary>
     public static ListPart Of<T>(IEnumerable<T> all, long total, long from, int count, Func<T, JsonObject> show) => new(
         [.. all.Skip((int)Math.Min(from, int.MaxValue)).Take(count).Select(show)],

@@ -6,6 +6,9 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal interface IRehearsal
 {
+    /// <summary>Whether the log gets results, whose size and cost the commands of a batch do not show.</summary>
+    bool WritesResults => false;
+
     /// <summary>Begins again from the applied state.</summary>
     void Begin();
 

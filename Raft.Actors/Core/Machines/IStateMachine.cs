@@ -211,6 +211,12 @@ public sealed class CommandFailedException(string reason) : Exception(reason)
     /// <summary>Whether a limit of this library is the reason, and the same command can succeed later.</summary>
     /// <remarks>From <see cref="IStateMachine.Apply"/> it is no outcome, and the caller gets NotCommitted.</remarks>
     internal bool IsTemporary { get; init; }
+
+    /// <summary>Whether the handler has asked for a time of day that no majority confirms.</summary>
+    internal bool LacksTime { get; init; }
+
+    /// <summary>The nodes whose release is the reason, so that the caller gets NeedsUpgrade; or null.</summary>
+    internal IReadOnlyList<Protocol.NodeId>? TooOld { get; init; }
 }
 
 /// <summary>An image does not restore the state that it was written from, so it must not replace the log.</summary>

@@ -101,6 +101,9 @@ public sealed record RaftVersions(
     /// <summary>The latest addition that the log has used, so that no rollback can end it.</summary>
     internal int Used { get; init; }
 
+    /// <summary>For tables: the number of fills that are running. Otherwise null.</summary>
+    internal int? Fills { get; init; }
+
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
 
@@ -113,6 +116,10 @@ public sealed record RaftVersions(
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
+        : Fills > 0 ? " A fill is still running, so keep its line."
+        : Fills == 0 && Active > 1 && coversAll
+            ? FormattableString.Invariant($" You can replace its drops and fills with Succeeds({Active}).")
+        : Fills == 0 ? ""
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."
         : Active == 1 ? ""
@@ -130,6 +137,8 @@ public sealed record RaftVersions(
         var read = new RaftVersions(Version(), Version(), Version(), Nodes(), Nodes());
         if (!from.Complete)
             read = read with { Usable = Version(), Used = Version() };
+        if (!from.Complete)
+            read = read with { Fills = Version() };
         return from.Broken ? null : read;
 
         int Version() => (int)Math.Min(from.Number(), ActivationRequest.MaxVersion);
@@ -137,6 +146,10 @@ public sealed record RaftVersions(
         NodeId[] Nodes() => [.. from.Text().Split(',').Where(NodeId.IsValid).Select(name => new NodeId(name))];
     }
 
-    internal ReadOnlyMemory<byte> Write() => new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
-        .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used).Written;
+    internal ReadOnlyMemory<byte> Write()
+    {
+        var to = new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
+            .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used);
+        return (Fills is { } running ? to.Number(running) : to).Written;
+    }
 }

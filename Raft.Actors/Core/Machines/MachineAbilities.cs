@@ -32,6 +32,9 @@ internal sealed record MachineAbilities
     /// <summary>Its versions, or null.</summary>
     public ISuccession? Succession { get; init; }
 
+    /// <summary>Its tables, or null.</summary>
+    public ITables? Tables { get; init; }
+
     /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
     public bool StopsWhenOutnumbered { get; init; }
 

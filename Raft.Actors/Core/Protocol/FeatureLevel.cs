@@ -30,6 +30,12 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which a host reads a <see cref="Bundle"/>. No log needs it for that.</summary>
     public const int Bundles = 2;
 
+    /// <summary>
+    /// The state machine's level of every log with tables. No <c>RaftMachine</c> of any version reaches it, so none
+    /// takes such a log for its own.
+    /// </summary>
+    public const int Tables = 7_000_001;
+
     /// <summary>The highest level of the library that this version knows.</summary>
     public const int KnownLibrary = Jumps;
 

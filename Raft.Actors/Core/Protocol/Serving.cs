@@ -59,6 +59,12 @@ internal enum Blockers
 
     /// <summary>It has that order, and is still empty.</summary>
     BeingFounded = 1 << 17,
+
+    /// <summary>Its release would misread its tables.</summary>
+    Incompatible = 1 << 20,
+
+    /// <summary>Its release adds to its tables, and their catalog does not have that yet.</summary>
+    Undeclared = 1 << 21,
 }
 
 /// <summary>

@@ -42,6 +42,7 @@ internal sealed class JournalContents(RaftGroup group) : IJournalContents
         });
         return part with
         {
+            IsPartial = !isDone,
             Note = !isDone ? $"The journal is still being read: these are the largest of the first {seen} ids."
                 : seen > largest.Count ? $"These are the {largest.Count} largest of {seen} ids."
                 : null,

@@ -33,7 +33,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         IsBuiltIn = true,
         StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
         Configure = members => _members = members,
-        Scrub = _state.Scrub,
+        Scrub = Scrub,
         Shrink = () => _state.Rows.File?.Shrink(),
         SupportedBytes = SupportedBytes,
         Measure = _ => _state.Memory,
@@ -101,6 +101,8 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     public void Restore(Stream image) => Restore(image, 0);
 
     public void Restore(Stream image, long index) => _state.Restore(image, index);
+
+    public byte[]? Scrub(byte[] from, long maxBytes) => _state.Scrub(from, maxBytes);
 
     public void Dispose() => _state.Dispose();
 

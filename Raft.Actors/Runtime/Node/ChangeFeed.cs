@@ -34,7 +34,14 @@ internal sealed class ChangeFeed
             Interlocked.Add(ref _pendingBytes, change.Bytes);
             reader.Tell(change, ActorRefs.NoSender);
         }
-        else if (Interlocked.Exchange(ref _isFull, 1) == 0)
+        else
+            Missed();
+    }
+
+    /// <summary>The reader does not get a command. One gap stands for all of them until it is taken.</summary>
+    public void Missed()
+    {
+        if (_reader is { } reader && Interlocked.Exchange(ref _isFull, 1) == 0)
             reader.Tell(Gap.Instance, ActorRefs.NoSender);
     }
 

@@ -47,6 +47,8 @@ internal sealed class MachinePublisher(
             _log.Warning(
                 "At entry {0} of group {1}, {2}. Either the handler is nondeterministic, or a release has changed it: "
                 + "give a changed command a new Version", done.Index, setup.Group, how);
+        if (node.Tables is not null)
+            link.Changes.Missed();              // the log has no commands for subscribers
         if (Machine.Last.Command is null)
             return;
         if (link.Changes.Reader is not null)
@@ -61,7 +63,7 @@ internal sealed class MachinePublisher(
         if (node.ActingLeader is null)
             return;
         UpdateRunner();                         // so that it knows whether the effect of this result has ended
-        var (cause, _, timer, _) = MachineEntry.Read(entry.Payload);
+        var (cause, _, timer, _) = MachineEntry.Read(TableMessages.CauseOf(entry.Payload));
         if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
             _log.Warning(
                 "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}", timer,
@@ -144,7 +146,7 @@ internal sealed class MachinePublisher(
 
     private void UpdateRunner()
     {
-        var leader = node.ActingLeader;
+        var leader = node.WorkingLeader;
         if (leader is not null)
             FollowVersion();
         if (_runner?.Leader != leader)

@@ -110,6 +110,7 @@ internal sealed partial class RaftNode
             case Suspend: SuspendNode(); break;
             case DiscardState order: _driver.DiscardState(order.Reason); break;
             case RestartNow: RestartNode(); break;
+            case CommandAnswer: break;                          // to a command of the node itself
             case Resume: break;                                 // for a suspended node
             default:
                 if (!HandleStoreAnswer(message))

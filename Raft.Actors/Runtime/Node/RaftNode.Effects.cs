@@ -67,7 +67,12 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
 
     public void Forward(NodeId leader, ClientCall call, ICaller caller)
     {
-        var sender = (NodeAnswers.Caller)caller;
+        if (caller is not NodeAnswers.Caller sender)
+        {
+            _setup.Peers.Send(leader, call, Self);      // the node's own command, which needs no answer
+            return;
+        }
+
         var answerTo = call.WantsRelay ? _relays.For(sender.Who) : sender.Who;
         if (call.WantsRelay)
             call = call with { WantsRelay = false, FrameBytes = Math.Min(call.FrameBytes, _transport.FrameBytes) };

@@ -5,6 +5,8 @@ internal sealed class AppliedPendingWork(MachineVersions machine) : IPendingWork
 {
     public ReadOnlyMemory<byte> Tick { get; } = new MachineEntry(EntryCause.Tick).Write();
 
+    public MachineVersions Versions => machine;
+
     public long MemoryBytes => Now.MemoryBytes;
 
     public bool HasTimers => Now.TimerCount > 0;

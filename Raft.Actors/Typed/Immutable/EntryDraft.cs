@@ -66,7 +66,7 @@ internal readonly struct EntryDraft(
         if (step.Failure is { } reason)
         {
             entry = entry with { Command = TypedBytes.Failure(reason) };
-            return thrown is not null && reason == HandlerScope.NoTime && Records
+            return thrown is CommandFailedException { LacksTime: true } && Records
                 ? WithoutCommand(entry with { Cause = EntryCause.Deferred })
                 : new(entry, step, thrown);
         }
@@ -81,7 +81,7 @@ internal readonly struct EntryDraft(
     }
 
     /// <summary>Keeps the timer or the effect of an entry, because no caller would send its command again.</summary>
-    private Drafted Postpone(MachineEntry entry, string reason) => WithoutCommand(new MachineEntry(
+    public Drafted Postpone(MachineEntry entry, string reason) => WithoutCommand(new MachineEntry(
         entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client,
         TypedBytes.Failure(NotNow + reason), entry.Timer)
     {

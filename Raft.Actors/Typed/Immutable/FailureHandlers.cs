@@ -52,7 +52,8 @@ internal sealed class FailureHandlers(Handlers handlers)
         var isEffect = failure.Kind == FailureKind.GivenUp;
         var failed = _all.Count == 0 ? null
             : !isEffect ? handlers.ReadCommand(subject).Read.Value
-            : handlers.OfEffect(failure.Type) is { } effect ? handlers.Bytes.ReadStored(subject, effect.Type).Value
+            : handlers.OfEffect(failure.Type) is { } effect
+                ? handlers.Read(MessageKind.Effect, subject, effect.Type).Value
             : null;
         return _all.Where(one => one.IsEffect == isEffect && one.Type.IsInstanceOfType(failed))
             .OrderBy(one => one.Type != failed!.GetType()).FirstOrDefault().Run is { } run

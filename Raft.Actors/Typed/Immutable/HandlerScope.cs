@@ -43,6 +43,10 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     /// <summary>Why the handler did not get a time or a GUID. It must not succeed by catching this.</summary>
     public Exception? Missing { get; private set; }
 
+    /// <summary>The scope of a machine's handler that runs on this thread, or null.</summary>
+    public static HandlerScope? Find(MachineCore machine) =>
+        Current is HandlerScope scope && scope._machine == machine ? scope : null;
+
     public static HandlerScope ToRead(MachineCore machine) => Current switch
     {
         HandlerScope scope when scope._machine == machine => scope,
@@ -65,7 +69,7 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     {
         StampTime();
         return _isUnconfirmed
-            ? throw (Missing = new CommandFailedException(NoTime) { IsTemporary = true })
+            ? throw (Missing = new CommandFailedException(NoTime) { IsTemporary = true, LacksTime = true })
             : DateTimeOffset.FromUnixTimeMilliseconds(Stamp!.UtcMs);
     }
 

@@ -40,6 +40,9 @@ internal sealed class Handlers
 
     public FailureHandlers Failures { get; }
 
+    /// <summary>The tables around the handlers, or null.</summary>
+    public IHandlerHost? Host { get; set; }
+
     /// <summary>Decides about a type or a snapshot that would lose something.</summary>
     public TypeChecks Checks { get; } = new();
 
@@ -108,12 +111,15 @@ internal sealed class Handlers
         if (name is null || !command.Span.StartsWith(TypedBytes.JsonStart))
             return (null, Bytes.ReadStored(command, typeof(IAnyRaftCommand)));
         return _commands.TryGetValue(name, out var handler)
-            ? (handler, Bytes.ReadStored(command, handler.Type))
+            ? (handler, Read(MessageKind.Command, command, handler.Type))
             : (null, new Decoded(null, $"the state machine has no handler for the command '{name}'")
             {
                 IsUnknown = true,
             });
     }
+
+    public Decoded Read(MessageKind kind, ReadOnlyMemory<byte> message, Type type) =>
+        Host?.Read(kind, message, type) ?? Bytes.ReadStored(message, type);
 
     // The client of a TypedMachine with one type of query sends no name.
     public RequestHandler? OfQuery(ReadOnlyMemory<byte> query) => TypedBytes.NameIn(query) switch
@@ -121,6 +127,8 @@ internal sealed class Handlers
         "" when _queries.Count == 1 => _queries.Values.First(),
         var name => _queries.GetValueOrDefault(name ?? ""),
     };
+
+    public RequestHandler? OfCommand(string name) => _commands.GetValueOrDefault(name);
 
     public EffectHandler? OfEffect(string name) => _effects.GetValueOrDefault(name);
 
@@ -137,9 +145,12 @@ internal sealed class Handlers
                 ["ReadOnly", "Enumerable", "Comparer"], word => type.Name.Contains(word, StringComparison.Ordinal)));
 
     private ReadOnlyMemory<byte> Write(object message, Type? handled) => handled == message.GetType()
-        ? Bytes.WriteJson(message, handled, Purpose.Command)
+        ? Keep(message, Bytes.WriteJson(message, handled, Purpose.Command))
         : throw new InvalidOperationException(
             $"{message.GetType().Name} has no handler. Register one in the constructor of the state machine");
+
+    private ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written) =>
+        Host?.Keep(message, written) ?? written;
 
     private int Add<T>(Dictionary<string, T> all, Type type, Type reply, T handler)
     {
@@ -157,7 +168,7 @@ internal sealed class Handlers
     }
 
     /// <summary>Returns the highest version in a type.</summary>
-    private int Check(Type type, string place, bool isReply = false)
+    public int Check(Type type, string place, bool isReply = false)
     {
         var version = Bytes.Format!.Check(type, place, isReply);
         foreach (var loss in Bytes.Format.LossesOf(type))

@@ -223,6 +223,8 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
         object state, PendingWork work, CommandContext context, MachineEntry entry, bool isInLog, ILeaderInputs? leader)
     {
         using var scope = new HandlerScope(this, state, work, context) { Stamp = entry.Stamp, Leader = leader };
+        if (handlers.Host is { } tables)
+            return tables.Run(scope, entry);
         var allocatedBefore = Budget.Allocated();
         var command = entry.Command;
         var (handler, read) = handlers.ReadCommand(command);

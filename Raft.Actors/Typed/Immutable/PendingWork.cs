@@ -72,6 +72,9 @@ internal sealed record PendingWork
     /// <summary>A hash of the names of the timers and the ids of the effects, which is always at hand.</summary>
     public ulong Outline { get; private init; }
 
+    /// <summary>If it is set: the name of each timer and the id of each effect that has changed since then.</summary>
+    public ImmutableStack<object>? Touched { get; init; }
+
     /// <summary>The size of the timers and effects.</summary>
     public long Bytes { get; private init; }
 
@@ -159,6 +162,7 @@ internal sealed record PendingWork
             Timers = timer.IsUtc ? rest.Timers : rest.Timers.Add(timer),
             UtcTimers = timer.IsUtc ? rest.UtcTimers.Add(timer) : rest.UtcTimers,
             ByName = rest.ByName.Add(timer.Name, timer),
+            Touched = Touched?.Push(timer.Name),
             Outline = rest.Outline + PendingWorkHash.OutlineOf(timer),
         };
     }
@@ -167,6 +171,7 @@ internal sealed record PendingWork
     {
         Bytes = BytesWith(effect.Effect.Length, Effects.Count, MaxEffects, "effects"),
         Effects = Effects.Add(effect),
+        Touched = Touched?.Push(effect.Id),
         Unknown = Unknown + (effect.IsUnknown ? 1 : 0),
         Outline = Outline + PendingWorkHash.OutlineOf(effect),
     };
@@ -177,6 +182,7 @@ internal sealed record PendingWork
         Timers = Timers.Remove(timer),
         UtcTimers = UtcTimers.Remove(timer),
         ByName = ByName.Remove(name),
+        Touched = Touched?.Push(name),
         Outline = Outline - PendingWorkHash.OutlineOf(timer),
     };
 
@@ -184,6 +190,7 @@ internal sealed record PendingWork
     {
         Bytes = Bytes - effect.Effect.Length,
         Effects = Effects.Remove(effect),
+        Touched = Touched?.Push(id),
         Unknown = Unknown - (effect.IsUnknown ? 1 : 0),
         Outline = Outline - PendingWorkHash.OutlineOf(effect),
     };

@@ -11,7 +11,7 @@ internal sealed class ActivateVerb : ClientVerb
 {
     private readonly Argument<int> _version = new("VERSION")
     {
-        Description = "The version that the new class passes to Succeeds",
+        Description = "The version that the new class passes to Succeeds, or that of drops and fills",
     };
 
     private readonly Option<bool> _dryRun = new("--dry-run")

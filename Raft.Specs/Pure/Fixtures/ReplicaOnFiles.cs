@@ -13,6 +13,7 @@ internal abstract class ReplicaOnFiles(
     : IDurableStateMachine, IHashedState
 {
     private readonly HashSet<Image> _open = [];
+    private readonly IHashedState _hashed = machine.Abilities.Hashed!;
     private Moment _committed = null!;
 
     /// <summary>Whether the node has opened the machine, and has not crashed since.</summary>
@@ -22,7 +23,7 @@ internal abstract class ReplicaOnFiles(
 
     public long StateBytes => machine.StateBytes;
 
-    public ulong StateHash => registers.StateHash + ((IHashedState)machine).StateHash;
+    public ulong StateHash => registers.StateHash + _hashed.StateHash;
 
     protected SimulatedNode Node => node;
 
@@ -49,6 +50,7 @@ internal abstract class ReplicaOnFiles(
             Members = members;
             inner.Configure?.Invoke(members);
         },
+        Rehearsal = inner.Rehearsal is { } own ? new UserRehearsal(own) : null,
         Scrub = inner.Scrub,
         Shrink = inner.Shrink,
         LastChange = inner.LastChange,
@@ -69,7 +71,7 @@ internal abstract class ReplicaOnFiles(
         var first = registers.Apply(context, command);
         if (Own(command) is not { } own)
             return first;
-        var result = machine.Apply(context, own);
+        var result = Run(context, own);
         Applied(context, own, result);
         return (byte[])[.. first.Span, .. result.Span];
     }
@@ -107,6 +109,9 @@ internal abstract class ReplicaOnFiles(
 
     /// <summary>Checks the responses to queries about the present state.</summary>
     protected abstract void CheckQueries();
+
+    protected virtual ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command) =>
+        machine.Apply(context, command);
 
     protected virtual ReadOnlyMemory<byte> Answer(ReadOnlyMemory<byte> query) => machine.Query(query);
 

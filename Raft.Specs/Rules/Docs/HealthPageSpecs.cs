@@ -67,6 +67,8 @@ public sealed class HealthPageSpecs
                 Stopped(StopCause.Damage) with { StartingFor = young }),
             ("has failed at the start for any other reason, such as a renamed property",
                 Stopped(StopCause.Failure) with { StartingFor = old }),
+            ("has tables that this release would misread",
+                With(ProblemCode.TablesIncompatible) with { Serving = new(Blockers.Incompatible) }),
             ("is placed, and this release is too old for it or has deleted its class", With(ProblemCode.WrongRelease)),
             ("is placed and lacks a working replica, and this host has started empty; there is no time limit",
                 With(ProblemCode.AwaitsRebuild)),

@@ -13,7 +13,10 @@ internal static class BytesText
         ?? format.Read(written, types[0]).Problem;
 
     /// <summary>An entry, a query or a reply of a <see cref="RaftMachine{TState}"/>.</summary>
-    public static string Of(Handlers handlers, ReadOnlyMemory<byte> written) => MachineEntry.Read(written) switch
+    public static string Of(Handlers handlers, ReadOnlyMemory<byte> written) =>
+        Of(handlers, MachineEntry.Read(TableMessages.CauseOf(written)));
+
+    private static string Of(Handlers handlers, MachineEntry read) => read switch
     {
         { Cause: EntryCause.Tick } => "a tick of the clock",
         { Cause: EntryCause.Timer } entry => $"the timer '{entry.Timer}'",

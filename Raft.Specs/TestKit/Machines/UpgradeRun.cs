@@ -46,7 +46,7 @@ internal sealed record MachineVersion(
         })
         {
             Describe = written => BytesText.Of(handlers, ConvertedEntry.Read(written).Payload),
-            Newest = machine.FirstVersion,
+            Newest = (machine as RaftTableMachine)?.Engine.Schema.Newest ?? machine.FirstVersion,
         };
 
         static async Task<string?> Outcome(object sent, Task<CommandAnswer> call) =>
@@ -201,7 +201,8 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     }
 
     private static bool IsOfChangedPast(GroupProblem problem) =>
-        problem.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers;
+        problem.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.TablesIncompatible
+            or ProblemCode.IndexFailed or ProblemCode.FillFailing;
 
     /// <summary>Each node must have the state of a new machine that applies the whole log.</summary>
     private void Compare(RaftTestCluster cluster)
@@ -270,6 +271,9 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
         public int Level => _machine.Level;
 
         public int LevelOf(ReadOnlyMemory<byte> command) => _machine.LevelOf(command);
+
+        public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+            _machine is RaftTableMachine ? _machine.RequestLevel(command, logLevel) : default;
 
         public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
         {

@@ -5,6 +5,8 @@ namespace Raft.Testing.Simulation;
 /// <summary>Rehearses the part of each <see cref="RegisterCommand"/> that the machine under test gets.</summary>
 internal sealed class UserRehearsal(IRehearsal user) : IRehearsal
 {
+    public bool WritesResults => user.WritesResults;
+
     public void Begin() => user.Begin();
 
     public Rehearsed Rehearse(CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Raft.Host.Configuration;
 using Raft.Specs.Pure.Persistence;
+using Raft.Specs.Pure.Stores.Tables;
 using Raft.Specs.Tools.Simulation.Store;
 using Raft.Testing.Simulation;
 
@@ -32,6 +33,9 @@ internal sealed record SimulateOptions
 
     /// <summary>Whether they run the state machine of the journal for Akka.Persistence instead.</summary>
     public bool Journal { get; private init; }
+
+    /// <summary>Whether they run several releases of a machine with tables instead.</summary>
+    public bool Tables { get; private init; }
 
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
@@ -70,6 +74,7 @@ internal sealed record SimulateOptions
         var only = Kinds(verb, "--only", "Only these kinds of faults");
         var without = Kinds(verb, "--without", "All but these kinds of faults");
         var store = verb.Flag("--store", "With the state machine of the program, on real files");
+        var tables = verb.Flag("--tables", "With several releases of a RaftTableMachine instead, on real files");
         var journal = verb.Flag("--journal", "With the journal for Akka.Persistence instead, on real files");
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
@@ -92,6 +97,7 @@ internal sealed record SimulateOptions
             Without = without(line) ?? default,
             Store = store(line),
             Journal = journal(line),
+            Tables = tables(line),
             Operator = operated(line),
             Slips = slips(line),
             ByOrder = byOrder(line),
@@ -106,7 +112,8 @@ internal sealed record SimulateOptions
 
     /// <summary>Applies the options to the plan of a seed.</summary>
     public SimulationPlan Narrow(SimulationPlan plan) =>
-        Restrict(Store ? SimulatedStore.In(plan) : Journal ? SimulatedJournal.In(plan) : plan);
+        Restrict(Store ? SimulatedStore.In(plan) : Journal ? SimulatedJournal.In(plan)
+            : Tables ? SimulatedTables.In(plan) : plan);
 
     private SimulationPlan Restrict(SimulationPlan plan) => plan with
     {

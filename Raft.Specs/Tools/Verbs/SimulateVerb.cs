@@ -88,7 +88,8 @@ internal static class SimulateVerb
         Report(batch);
         if (batch.Failed is not { } failed)
             return 0;
-        Explain(failed, options.Store ? "simulate --store" : options.Journal ? "simulate --journal" : "simulate");
+        Explain(failed, options.Store ? "simulate --store" : options.Journal ? "simulate --journal"
+            : options.Tables ? "simulate --tables" : "simulate");
         return 1;
     }
 

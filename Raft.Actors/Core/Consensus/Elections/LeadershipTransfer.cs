@@ -123,6 +123,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
         { } self when self == replica.Self => $"{self} is the leader already",
         { } other when replica.Diverged.Contains(other) =>
             $"{other} cannot be the leader: its state differs from the majority",
+        { } other when Configuration.IsVoter(other) && IsLessFit(other) =>
+            $"{other} cannot be the leader: it has not shown that its release can use the tables",
         { } other => $"{other} cannot be the leader: it is not a voter, or its priority is 0",
     };
 
@@ -169,5 +171,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
 
     private bool MayLead(NodeId node, SortedList<NodeId, Progress> peers) =>
         Configuration.Voters.Contains(node) && peers.ContainsKey(node) && Configuration.Members[node].Priority > 0
-        && !replica.Diverged.Contains(node);
+        && !replica.Diverged.Contains(node) && !IsLessFit(node);
+
+    private bool IsLessFit(NodeId node) => !replica.IsCompatible(node) && replica.IsCompatible(replica.Self);
 }

@@ -153,7 +153,8 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
 
     /// <summary>
     /// The members that keep the log from a level. A voter that has never started does not delay the record of effects,
-    /// because it could then start with a later release, and replay commands that have none.
+    /// because it could then start with a later release, and replay commands that have none. Nor does it delay the
+    /// first command of tables.
     /// </summary>
     public List<NodeId> Behind(FeatureLevel level)
     {
@@ -161,8 +162,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         return
         [
             .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && !IsUnstarted(member)
-                && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))),
-            .. missing.Machine > 0 ? HostsBehind(missing) : [],
+                && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))
+                && (HasAnswered(member) || missing.Machine != FeatureLevel.Tables)),
+            .. missing.Machine is > 0 and not FeatureLevel.Tables ? HostsBehind(missing) : [],
         ];
     }
 

@@ -343,7 +343,7 @@ internal sealed class MembershipChange(
     /// </summary>
     private bool MayVote(NodeId node, TimeSpan now)
     {
-        if (!HasCaughtUp(node, now))
+        if (!HasCaughtUp(node, now) || !replica.IsCompatible(node))
             return false;
         if (peers.GetValueOrDefault(node) is not { Applied: { } applied } progress)
             return true;

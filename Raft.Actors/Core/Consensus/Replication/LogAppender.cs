@@ -57,7 +57,10 @@ internal sealed class LogAppender(
             Append(ready, turn);
         turn.IsWritingBatch = ready.Count == batch.Count;
         replication.SendEntries(turn, ready);
-        foreach (var again in proposals.TakeBack(batch, ready.Count, needed))
+        var rest = proposals.TakeBack(batch, ready.Count, needed);
+        if (needed == default)
+            proposals.PutFirst(rest);
+        foreach (var again in needed == default ? [] : rest)
             OnPropose(again, turn);
         return true;
     }

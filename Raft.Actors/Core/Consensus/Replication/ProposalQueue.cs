@@ -114,6 +114,22 @@ internal sealed class ProposalQueue(ConsensusSettings settings, Distance? distan
     }
 
     /// <summary>
+    /// Lets proposals that were taken back begin the next batch, so that no later one overtakes them.
+    /// </summary>
+    public void PutFirst(Propose[] rest)
+    {
+        var later = rest.Length == 0 ? 0 : _pending.Count;
+        foreach (var proposal in rest)
+        {
+            _pending.Enqueue(proposal);
+            Bytes += proposal.Payload.Length;
+        }
+
+        for (; later > 0; later--)
+            _pending.Enqueue(_pending.Dequeue());
+    }
+
+    /// <summary>
     /// Records a batch that ends at <paramref name="last"/>. It counts as uncommitted until that entry is committed.
     /// </summary>
     public void Appended(long last, TimeSpan now = default)

@@ -29,7 +29,7 @@ internal sealed class DueTimers(INodeState node) : ICaller
     public void Update()
     {
         DueAt = TimeSpan.MaxValue;
-        if (_unanswered > 0 || node.Abilities.PendingWork is not { } work || node.ActingLeader is not { } leader
+        if (_unanswered > 0 || node.Abilities.PendingWork is not { } work || node.WorkingLeader is not { } leader
             || !work.HasTimers)
             return;
         var clockMs = leader.ClockMs(node.Now);
@@ -48,7 +48,7 @@ internal sealed class DueTimers(INodeState node) : ICaller
         if (node.Now < DueAt)
             return;
         DueAt = TimeSpan.MaxValue;
-        if (node.ActingLeader is not { } leader)
+        if (node.WorkingLeader is not { } leader)
             return;
         var (work, clockMs) = (node.Abilities.PendingWork!, leader.ClockMs(node.Now));
         // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.

@@ -12,12 +12,13 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
 
     private const int MaxRunning = 2;
 
-    private readonly Queue<(long Ticket, long Position, Func<ReadOnlyMemory<byte>> Run)> _waiting = new();
+    private readonly Queue<(long Ticket, long Position, Func<(ReadOnlyMemory<byte>, long)> Run)> _waiting = new();
     private int _running;
 
     /// <summary>The answer to a query that has thrown an exception. After damage another node can serve it.</summary>
     public Func<Exception, ClientAnswer> Refusal { get; } = broken => thread.Repairs(broken)
         ? new ReadAnswer.Unavailable("this node has found damage in its state")
+        : broken is Machines.CommandFailedException { IsTemporary: true } ? new ReadAnswer.Unavailable(broken.Message)
         : Applier.Refusal(broken);
 
     /// <summary>Takes a confirmed read. Returns false if the node's thread must answer it.</summary>
@@ -25,7 +26,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
     {
         try
         {
-            if (query.IsEmpty || node.Machine.QueryInBackground(query) is not { } run)
+            if (query.IsEmpty || Prepare(query) is not { } run)
                 return false;
             if (_waiting.Count < MaxWaiting)
                 _waiting.Enqueue((ticket, node.Applier.Position, run));
@@ -41,17 +42,25 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
         return true;
     }
 
+    private Func<(ReadOnlyMemory<byte>, long)>? Prepare(ReadOnlyMemory<byte> query) =>
+        node.Abilities.Tables is { } tables ? tables.QueryInBackground(query)
+        : node.Machine.QueryInBackground(query) is { } run ? WithoutPosition(run) : null;
+
+    private static Func<(ReadOnlyMemory<byte>, long)> WithoutPosition(Func<ReadOnlyMemory<byte>> run) =>
+        () => (run(), 0);
+
     private void BeginNext()
     {
         if (_running == MaxRunning || !_waiting.TryDequeue(out var next))
             return;
         _running++;
-        var result = default(ReadOnlyMemory<byte>);
-        effects.Background(() => result = next.Run(), broken =>
+        var (result, seen) = (default(ReadOnlyMemory<byte>), 0L);
+        effects.Background(() => (result, seen) = next.Run(), broken =>
         {
             _running--;
+            var position = Math.Max(next.Position, seen);
             requests.Answer(
-                next.Ticket, broken is null ? new ReadAnswer.Value(result, next.Position) : Refusal(broken),
+                next.Ticket, broken is null ? new ReadAnswer.Value(result, position) : Refusal(broken),
                 node.Now);
             BeginNext();
         });

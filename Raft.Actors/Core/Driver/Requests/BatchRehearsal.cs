@@ -8,9 +8,12 @@ namespace Raft.Actors.Driver;
 /// applier, with its own copy of the sessions, runs ahead to the end of the log. Duplicates are thus filtered out as
 /// they will be after the commit, and the machine sees exactly the same commands both times.
 /// </summary>
-internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnObserver observer, Random random)
-    : ILeaderInputs
+internal sealed class BatchRehearsal(
+    INodeState node, INodeThread thread, IRehearsal machine, TurnObserver observer, Random random) : ILeaderInputs
 {
+    /// <summary>A batch of results ends after this time, so that heartbeats and reads get their turn.</summary>
+    private static readonly TimeSpan LongestBatch = TimeSpan.FromMilliseconds(10);
+
     private Applier? _ahead;
     private long _term;
     private bool _isInLog;
@@ -28,6 +31,20 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
     public (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) Run(IReadOnlyList<LogEntry> batch)
     {
+        try
+        {
+            return RunAll(batch);
+        }
+        catch (InvalidOperationException broken) when (DamagedFileException.In(broken) is not null)
+        {
+            _ahead = null;
+            thread.Repairs(broken);
+            return ([], default);
+        }
+    }
+
+    private (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) RunAll(IReadOnlyList<LogEntry> batch)
+    {
         if (_ahead is null || _term != node.Ledger.Term || _ahead.AppliedIndex < node.Applier.AppliedIndex)
         {
             machine.Begin();
@@ -38,8 +55,11 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
             Run(node.Ledger.Log[_ahead.AppliedIndex + 1], isInLog: true);
         var entries = new LogEntry[batch.Count];
         SpareBytes = node.Settings.Consensus.MaxBatchBytes;
+        TimeSpan? until = machine.WritesResults ? node.Now + LongestBatch : null;
         for (var i = 0; i < entries.Length; i++)
         {
+            if (i > 0 && until is not null && (SpareBytes <= 0 || node.Now > until))
+                return (entries[..i], default);
             entries[i] = Run(batch[i], isInLog: false);
             SpareBytes -= entries[i].Payload.Length - batch[i].Payload.Length;
             if (_missingLevel == 0 && !_isTrial)
@@ -84,7 +104,7 @@ internal sealed class BatchRehearsal(INodeState node, IRehearsal machine, TurnOb
         (_isInLog, _payload, _missingLevel, _isTrial) = (isInLog, entry.Payload, 0, false);
         _ahead!.GrantsLevel = !isInLog;
         if (_ahead.TryApply(entry, out _) is { } broken)
-            throw new InvalidOperationException(ApplyFailure.Explain(entry, broken, _ahead));
+            throw new InvalidOperationException(ApplyFailure.Explain(entry, broken, _ahead), broken);
         return _payload.Equals(entry.Payload) ? entry : entry with { Payload = _payload };
     }
 

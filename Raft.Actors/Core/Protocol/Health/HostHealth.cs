@@ -98,6 +98,7 @@ internal static class HostHealth
         return node switch
         {
             { Stop: StopCause.Storage } => true,
+            { IsElsewhere: false, Stop: null } when serving.Has(Blockers.Incompatible) => true,
             { IsElsewhere: true } or { StartingFor: null } => false,
             { Stop: not null } => needsEvidence && node.Stop.BlamesRelease(),
             _ when serving.Has(Blockers.Diverged | Blockers.Repairing) => false,

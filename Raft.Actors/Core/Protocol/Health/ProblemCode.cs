@@ -23,6 +23,7 @@ internal enum ProblemCode
     Outnumbered,
     AwaitsVoters,
     CutOff,
+    TablesIncompatible,
     OtherHistory,
     ReplayDiffers,
     ReleaseDiffers,
@@ -45,6 +46,8 @@ internal enum ProblemCode
     DiskLow,
     SnapshotsFailing,
     ConversionFails,
+    IndexFailed,
+    FillFailing,
     EffectsFailing,
     EffectsHeld,
     EffectsUnrecorded,
@@ -75,6 +78,7 @@ internal static class ProblemCodes
     /// <summary>Whether requests fail now, or data is at risk, or the next failure stops the group.</summary>
     public static bool IsCritical(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster or ProblemCode.WrongRelease
+        or ProblemCode.TablesIncompatible
         or ProblemCode.DiskLost or ProblemCode.NotFounded or ProblemCode.NoLeader or ProblemCode.Outnumbered
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
@@ -83,7 +87,7 @@ internal static class ProblemCodes
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
-        or ProblemCode.WrongSecret or ProblemCode.WrongCluster
+        or ProblemCode.WrongSecret or ProblemCode.WrongCluster or ProblemCode.TablesIncompatible
         or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
         or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
         or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging;

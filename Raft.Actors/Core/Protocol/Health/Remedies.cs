@@ -137,6 +137,12 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.ConversionFails => (
             "No data is lost, and the active class goes on. Correct the conversion, and give the successor a new "
             + "version number. Or correct the state with a command, and rehearse the activation again.", null),
+        ProblemCode.TablesIncompatible => (
+            "No data has changed. Roll back, or correct the release as this message says.", null),
+        ProblemCode.IndexFailed => (
+            "Correct those rows, and build the index again with raft tables --rebuild-index. Or deploy a release "
+            + "without it, and drop it.", null),
+        ProblemCode.FillFailing => ("No data is lost. Correct the fill or that row, and the work continues.", null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

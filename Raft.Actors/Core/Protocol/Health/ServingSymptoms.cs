@@ -81,6 +81,8 @@ internal static class ServingSymptoms
                 serving.Has(Blockers.Behind)
                     ? "The node has no data yet, and is catching up with its leader."
                     : "The node has no data yet.", null),
+            _ when serving.Has(Blockers.Undeclared) => (
+                ProblemCode.Starting, "The catalog of the tables does not have this node's release yet.", null),
             _ => null,
         };
     }

@@ -149,8 +149,10 @@ internal sealed class EffectRunner(
                 + "Transfer the leadership to a node that has not diverged, or start that leader's release again");
         var handler = handlers.OfEffect(attempt.Effect.Kind)
             ?? throw new InvalidOperationException("the state machine has no handler for it");
-        var read = handlers.Bytes.ReadStored(attempt.Effect.Effect, handler.Type);
-        var effect = read.Value ?? throw read.UnreadableCommand();
+        var read = handlers.Read(MessageKind.Effect, attempt.Effect.Effect, handler.Type);
+        var effect = read.Value ?? throw (handlers.Host is null
+            ? read.UnreadableCommand()
+            : new InvalidDataException(read.Problem));
         using var late = new CancellationTokenSource(handler.Timeout, client.Time);
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _deposed.Token);
         var run = new RaftEffectRun(IdOf(attempt.Effect), attempt.Number, cancel.Token);

@@ -38,7 +38,10 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
     {
         try
         {
-            return Send<TReply>(route(command), command, declared, bytes.HasJson, timeout, cancel);
+            var client = route(command);
+            return TableDeclaration.IsDue(client)
+                ? DeclareAndSend<TReply>(client, command, declared, timeout, cancel)
+                : Send<TReply>(client, command, declared, bytes.HasJson, timeout, cancel);
         }
         catch (Exception broken)
         {
@@ -50,6 +53,9 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
         RaftClient client, object query, Type declared, ClientRead options, TimeSpan timeout, CancellationToken cancel)
     {
         var begun = client.Time.GetTimestamp();
+        if (TableDeclaration.IsDue(client)
+            && await TableDeclaration.Send(client, timeout, cancel).ConfigureAwait(false) is { } refusal)
+            return new(new ReadAnswer.Unavailable($"the catalog lacks this release: {refusal}"), default);
         for (var asJson = bytes.HasJson; ; asJson = false)
         {
             // A RaftMachine checks its queries as strictly as its commands.
@@ -82,6 +88,16 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
 
         static Task<TypedAnswer<TReply>> Refused(string why) =>
             Task.FromResult(new TypedAnswer<TReply>(new CommandAnswer.Refused(why), default));
+    }
+
+    private async Task<TypedAnswer<TReply>> DeclareAndSend<TReply>(
+        RaftClient client, object command, Type declared, TimeSpan timeout, CancellationToken cancel)
+    {
+        var begun = client.Time.GetTimestamp();
+        return await TableDeclaration.Send(client, timeout, cancel).ConfigureAwait(false) is { } refusal
+            ? new(refusal, default)
+            : await Send<TReply>(client, command, declared, asJson: true, Left(client, timeout, begun), cancel)
+                .ConfigureAwait(false);
     }
 
     /// <summary>While a cluster moves to JSON, some nodes cannot read it.</summary>

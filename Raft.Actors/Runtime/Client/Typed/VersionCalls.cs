@@ -93,6 +93,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         [.. all.SelectMany(one => one.NotUpgraded).Distinct()],
         [.. all.SelectMany(one => one.WithOlderData).Distinct()])
     {
+        Fills = all.Max(one => one.Fills),
         ActiveInSome = all.Max(one => one.Active) is var most && all.Any(one => one.Active < most) ? most : 0,
     };
 }

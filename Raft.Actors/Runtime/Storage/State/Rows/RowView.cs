@@ -56,6 +56,6 @@ internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowL
         return Disk is null ? rows : RowLayer.Over(rows, Disk.From(key, direction), direction);
     }
 
-    private InvalidDataException DamageOf(string problem) =>
+    public InvalidDataException DamageOf(string problem) =>
         Disk?.Database.DamageOf(problem) ?? new InvalidDataException($"The rows in memory are damaged: {problem}");
 }

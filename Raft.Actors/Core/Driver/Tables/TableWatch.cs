@@ -1,0 +1,154 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// What a node does for its tables besides applying results. It declares its release to the leader, keeps leadership
+/// and promotions away from incompatible releases, admits activations, and proposes the background work.
+/// </summary>
+/// <param name="node">The node.</param>
+/// <param name="tables">Its state machine.</param>
+/// <param name="observer">Gets the warning about an incompatible release.</param>
+/// <param name="submit">Handles a request like that of a client.</param>
+internal sealed class TableWatch(
+    INodeState node, ITables tables, TurnObserver observer, Action<ClientCall, ICaller> submit) : ICaller
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan TransferPause = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<NodeId, int> _reports = [];
+    private long _reportsTerm;
+    private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue, _transferAt = TimeSpan.MinValue;
+    private string? _warned;
+
+    /// <summary>
+    /// What each message tells the peers: the <see cref="ITables.StepsHash"/> once this node has applied the catalog
+    /// and found its release compatible, and otherwise 0.
+    /// </summary>
+    public int Report { get; private set; }
+
+    public Blockers Blockers => !HasCatalog ? Blockers.None : tables.Fit switch
+    {
+        TableFit.Incompatible => Blockers.Incompatible,
+        TableFit.Undeclared => Blockers.Undeclared,
+        _ => Blockers.None,
+    };
+
+    public IEnumerable<Symptom> Symptoms =>
+        !HasCatalog ? []
+        : tables.Mismatch is { } why
+            ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
+        : tables.Symptoms;
+
+    private Replica Replica => node.Role.Replica;
+
+    // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
+    private bool HasCatalog =>
+        node.HasState && Replica is { HasReplayed: true, IsJoining: false } && node.Applier.AppliedIndex > 0;
+
+    /// <summary>Records the <see cref="Report"/> of a member.</summary>
+    public void Heard(Received received)
+    {
+        if (_reportsTerm != node.Ledger.Term || _reports.Count > MemberRules.MaxMembers)
+            _reports.Clear();
+        _reportsTerm = node.Ledger.Term;
+        if (node.Ledger.Configuration.IsMember(received.From))
+            _reports[received.From] = received.StoredVersion;
+    }
+
+    /// <summary>Whether a member has shown this leader that its release can use the tables.</summary>
+    public bool IsCompatible(NodeId member) => ReportOf(member) != 0;
+
+    /// <summary>The leader's refusal of a command, or null.</summary>
+    public CommandAnswer? Refuse(ReadOnlyMemory<byte> command)
+    {
+        // The first command marks the log as one of tables, which must not happen to that of another state machine.
+        if (node.Ledger.Configuration.Level < FeatureLevel.Tables && node.ActingLeader is null)
+            return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
+        if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
+            return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
+        if (ActivationRequest.Read(command) is not { IsRehearsal: false } order
+            || order.Version <= tables.Versions.Active || NotUpgraded() is not [_, ..] behind)
+            return null;
+        return new CommandAnswer.NeedsUpgrade(
+            $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops and fills: "
+            + "finish the rollout first", behind);
+    }
+
+    /// <summary>The answer to <see cref="RaftVersions.Query"/>.</summary>
+    public ReadAnswer.Value Versions() =>
+        new((tables.Versions with { NotUpgraded = NotUpgraded() }).Write(), node.Applier.Position);
+
+    /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
+    public StartTransfer? TurnEnded()
+    {
+        Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
+        if (!HasCatalog)
+            return null;
+        if (tables.Mismatch is { } why)
+            return HandOver(why);
+        if (tables.Fit == TableFit.Undeclared)
+            Declare();
+        else if (node.ActingLeader is { } leader && node.Now >= _choreAt && tables.HasChore(leader.ClockMs(node.Now)))
+        {
+            // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
+            _choreAt = TimeSpan.MaxValue;
+            var chore = new ClientCommand(TableMessages.Request(TableRequestKind.Chore));
+            submit(new ClientCall(0, chore, 0) { IsForwarded = true }, this);
+        }
+
+        return null;
+    }
+
+    void ICaller.Answer(ClientAnswer answer) =>
+        _choreAt = answer is CommandAnswer.Committed ? node.Now : node.Now + RetryPause;
+
+    private static string Sentence(string why) => $"The node's release would misread the tables. {why}";
+
+    private int ReportOf(NodeId member) =>
+        member == node.Settings.Node ? Report
+        : _reportsTerm == node.Ledger.Term ? _reports.GetValueOrDefault(member) : 0;
+
+    private List<NodeId> NotUpgraded() =>
+    [
+        .. node.Ledger.Configuration.Members.Keys.Where(member => ReportOf(member) != tables.StepsHash),
+        .. Replica.Levels.HostsBehind(new(node.Applier.MachineLevel, 0)),
+    ];
+
+    private void Declare()
+    {
+        if (node.Now < _declareAt || Replica.Leader is null || node.Serving.IsLagging)
+            return;
+        _declareAt = node.Now + RetryPause;
+        submit(new ClientCall(0, new ClientCommand(tables.Declaration), 0), new Unanswered());
+    }
+
+    private StartTransfer? HandOver(string why)
+    {
+        if (_warned != why)
+            observer.Warns($"{Sentence(_warned = why)} The node replicates and votes, but runs no handler", null);
+        if (node.ActingLeader is not { } leader || node.Now < _transferAt)
+            return null;
+        var members = node.Ledger.Configuration;
+        foreach (var (peer, progress) in leader.Peers)
+        {
+            if (!IsCompatible(peer) || !members.Voters.Contains(peer) || members.Members[peer].Priority == 0
+                || progress.Match < Replica.CommitIndex || progress.Responds(node.Now, Replica.Settings) != true)
+                continue;
+            _transferAt = node.Now + TransferPause;
+            return new StartTransfer(0, peer, "its release would misread the tables");
+        }
+
+        return null;
+    }
+
+    /// <summary>The applied catalog shows whether a declaration has arrived.</summary>
+    private sealed class Unanswered : ICaller
+    {
+        public void Answer(ClientAnswer answer)
+        {
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>How a node's release relates to the catalog of its tables.</summary>
+internal enum TableFit
+{
+    /// <summary>The catalog has all that the release declares.</summary>
+    Fits,
+
+    /// <summary>The release adds something, which the catalog must get before the node uses it.</summary>
+    Undeclared,
+
+    /// <summary>The release would misread the data.</summary>
+    Incompatible,
+}
+
+/// <summary>What a node needs of a <c>RaftTableMachine</c>. It describes the applied state.</summary>
+internal interface ITables
+{
+    TableFit Fit { get; }
+
+    /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
+    string? Mismatch { get; }
+
+    /// <summary>The command that adds what this release declares to the catalog.</summary>
+    ReadOnlyMemory<byte> Declaration { get; }
+
+    /// <summary>Whether the catalog is known to have that. A process without a replica learns it by asking.</summary>
+    bool IsDeclared { get; set; }
+
+    /// <summary>The name of this node, for refusals.</summary>
+    NodeId Node { set; }
+
+    /// <summary>The active and the newest version, and the running fills. The node adds the members.</summary>
+    RaftVersions Versions { get; }
+
+    /// <summary>
+    /// A positive hash of the release's drops and fills. An activation needs the same on all members.
+    /// </summary>
+    int StepsHash { get; }
+
+    /// <summary>Failed indexes and failing fills.</summary>
+    IEnumerable<Symptom> Symptoms { get; }
+
+    /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
+    bool HasChore(long clockMs);
+
+    /// <summary>
+    /// Like <see cref="IStateMachine.QueryInBackground"/>, but the function takes its view only when it runs, and also
+    /// returns the position of the last command in that view.
+    /// </summary>
+    Func<(ReadOnlyMemory<byte> Result, long Position)>? QueryInBackground(ReadOnlyMemory<byte> query);
+
+    /// <summary>Lists the tables for an operator. Any thread may call this, and it blocks.</summary>
+    /// <exception cref="IOException">The node has no state now.</exception>
+    IReadOnlyList<TableSummary> Summarize();
+}
+
+/// <summary>A table, for operators.</summary>
+/// <param name="Name">Its stored name.</param>
+/// <param name="Rows">The number of its rows.</param>
+/// <param name="Bytes">Their size, without indexes.</param>
+/// <param name="Indexes">Its indexes.</param>
+/// <param name="Work">The fills and erasures in progress.</param>
+internal sealed record TableSummary(
+    string Name, long Rows, long Bytes, IReadOnlyList<TableWork> Indexes, IReadOnlyList<TableWork> Work);
+
+/// <summary>An index, or other work that passes through the rows of a table.</summary>
+/// <param name="Name">The name of the index, or what the work is.</param>
+/// <param name="State">ready, building, running or failed.</param>
+/// <param name="RowsDone">The rows that it has passed, or null if it is complete.</param>
+/// <param name="Problems">Why it has failed. They quote rows.</param>
+internal sealed record TableWork(string Name, string State, long? RowsDone, IReadOnlyList<string> Problems);

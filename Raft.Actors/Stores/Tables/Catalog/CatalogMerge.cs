@@ -1,0 +1,204 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Compares a release with the catalog, and adds what is new. A rollback only lacks names, and an upgrade only adds
+/// them. A release that does both in one place may have renamed something, so it has to say which it means.
+/// </summary>
+internal sealed class CatalogMerge
+{
+    private const int MaxShown = 10;
+
+    private static readonly string Queries = TableSchema.NameOf(MessageKind.Query, "");
+
+    private readonly TableCatalog _catalog;
+    private readonly TableSchema _schema;
+    private readonly List<string> _problems = [], _unexplained = [];
+    private readonly HashSet<string> _keys, _lacking = [];
+    private readonly List<TableStep> _drops;
+
+    private CatalogMerge(TableCatalog catalog, TableSchema schema)
+    {
+        (_catalog, _schema) = (catalog, schema);
+        _drops = [.. schema.Steps.Where(step => step.Kind == StepKind.Drop && step.Version > catalog.Version)];
+        _keys =
+        [
+            .. schema.OnceKeys,
+            .. catalog.Indexes.Concat(schema.Indexes)
+                .SelectMany(index => index.Columns.SelectMany(column => catalog.PathsOf(index.Table, column))),
+        ];
+    }
+
+    private long Revision => _catalog.Revision + 1;
+
+    /// <summary>
+    /// Returns the catalog with the release's additions, which is the same object if there are none. If the release
+    /// would misread the data, it returns the unchanged catalog, and sentences with the remedies.
+    /// </summary>
+    public static (TableCatalog Next, string? Mismatch) Of(TableCatalog catalog, TableSchema schema)
+    {
+        // A new group has nothing to drop or to fill.
+        var start = catalog.Revision > 0 ? catalog
+            : catalog with { Version = schema.Newest, CompleteVersion = schema.Newest, Steps = schema.Steps };
+        var merge = new CatalogMerge(start, schema);
+        if (merge.VersionProblem() is { } wrongVersion)
+            return (catalog, wrongVersion);
+        var (next, problems) = (merge.Run(), merge._problems);
+        var more = problems.Count > MaxShown ? $" There are {problems.Count - MaxShown} more." : "";
+        return problems.Count == 0 ? (next, null) : (catalog, string.Join(' ', problems.Take(MaxShown)) + more);
+    }
+
+    private string? VersionProblem()
+    {
+        var active = _catalog.Version;
+        if (_schema.Newest < active)
+            return $"Version {active} is active, and this release has only version {_schema.Newest}. Deploy a later "
+                + $"one. If this release has only deleted the lines of that version, write Succeeds({active}).";
+        if (_schema.Oldest > _catalog.CompleteVersion)
+            return $"This release lacks the drops and fills up to version {_schema.Oldest}, which this data has not "
+                + "completed. Deploy the release that has them, activate it, and wait for its fills.";
+        var done = _catalog.Steps.ToLookup(step => step.Version, step => $"{step}");
+        return _schema.Steps.GroupBy(step => step.Version, step => $"{step}")
+            .FirstOrDefault(own => done.Contains(own.Key) && !own.ToHashSet().SetEquals(done[own.Key])) is { } other
+            ? $"Version {other.Key} was activated with {string.Join(", ", done[other.Key])}. Keep exactly these, and "
+                + $"give new steps the version {active + 1}."
+            : null;
+    }
+
+    private TableCatalog Run()
+    {
+        var root = Merge(_catalog.Root, _schema.Root, "", isKey: false);
+        var added =
+            _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
+        foreach (var index in added.Where(index => index.IsUnique))
+            CheckUnique(index, root.Find(index.Table)!);
+        if (_catalog.Indexes.Length + added.Count > TableLimits.Indexes)
+            _problems.Add($"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.");
+
+        // An old backup may never have had the name. But beside a name that is left over, it is a typing error.
+        foreach (var drop in _drops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
+            _problems.Add($"{drop} names nothing that is stored. This release lacks {_unexplained[0]}.");
+        return ReferenceEquals(root, _catalog.Root) && added.Count == 0 && _catalog.Revision > 0
+            ? _catalog
+            : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]);
+    }
+
+    private void CheckUnique(TableIndex index, Shape table)
+    {
+        foreach (var name in index.Columns)
+        {
+            if (TableCatalog.ColumnOf(table, name) is { Default: not (null or "null") } column
+                && column.Since > Math.Max(table.Since, _catalog.ActivatedAt))
+                _problems.Add(
+                    $"The index {index.Name} needs the default null for {name}, because all rows of earlier releases "
+                    + $"have the value {column.Default}. Use a nullable property with = null.");
+        }
+    }
+
+    private Shape Merge(Shape stored, Shape own, string path, bool isKey)
+    {
+        isKey |= _keys.Contains(path);
+        if (!stored.HasTypeOf(own))
+            return Refuse(stored, path, $"is stored as {stored}, and this release has {own}. {Instead(isKey)}");
+        if (MovedElement(stored, own) is { } moved)
+            return Refuse(stored, path, $"is a tuple, which is stored by position. Move {moved} back.");
+        if (isKey && stored.Kind == ShapeKind.Record && NamesOf(stored) != NamesOf(own))
+            return Refuse(
+                stored, path,
+                $"is sorted by ({NamesOf(stored)}), and this release has ({NamesOf(own)}). Mark a renamed property "
+                + $"with [RaftRenamed]. {Instead(isKey)}");
+        if (stored.Default is null && own.Default is not null)
+            stored = stored with { Default = own.Default, DefaultSince = Revision };
+        return TableCatalog.WithParts(stored, stored.Kind == ShapeKind.Collection
+            ? stored.Parts.Select((part, at) =>
+                Merge(part, own.Parts[at], path, at == 0 && stored.Type is Shape.Map or Shape.Set))
+            : MergeNamed(stored, own, path, isKey));
+
+        static string NamesOf(Shape record) => string.Join(", ", record.Parts.Select(part => part.Name));
+
+        static string Instead(bool isKey) => isKey
+            ? "The type of a key or an indexed property cannot change: add another table or property."
+            : "Keep its type. For another one, add a property and fill it.";
+    }
+
+    private List<Shape> MergeNamed(Shape stored, Shape own, string path, bool isKey)
+    {
+        var added = own.Parts.Where(part => stored.Find(part.Name, part.IsChoice) is null).ToList();
+        var before = _problems.Count;
+        var parts = stored.Parts.Select(part => own.Find(part.Name, part.IsChoice) is { } same
+            ? Merge(part, same, part.PathIn(path), isKey)
+            : Lack(part, path, added)).ToList();
+        var isRenamed = _problems.Count > before && own.Parts.Length - added.Count < stored.Parts.Length;
+        foreach (var part in added.Where(part => !isRenamed && NeedsDefault(part, path)))
+            Refuse(
+                part, part.PathIn(path),
+                "is new and has no constant default, so stored data has no value for it. Give it one, such as = null. "
+                + $"To compute it for stored rows, also write Fill({_catalog.Version + 1}, table, row => "
+                + $"row.{part.CodeName ?? part.Name}, (key, row) => …).");
+        return [.. parts, .. added.Select(Added)];
+    }
+
+    /// <summary>Judges a stored name that the release lacks.</summary>
+    private Shape Lack(Shape part, string parent, List<Shape> added)
+    {
+        var path = part.PathIn(parent);
+        var drop = _drops.Find(step => step.Path == path);
+        _lacking.Add(path);
+        if (drop is null && !_schema.Unrelated.Contains(path) && !IsOfQuery(path))
+        {
+            _unexplained.Add(path);
+            if (added.Where(one => parent.Length > 0 || TableSchema.GroupOf(one) == TableSchema.GroupOf(part))
+                    .MaxBy(one => one.HasTypeOf(part)) is { } other)
+                return Refuse(
+                    part, path,
+                    $"is stored, and this release lacks it and adds {other.CodeName ?? other.Name}. If it is renamed, "
+                    + $"write {RenameOf(part, parent)}. If the two are unrelated, write "
+                    + $"{(NeedsDefault(part, parent) ? DropOf(path) : $"Unrelated(\"{path}\")")} in the constructor.");
+        }
+
+        if (drop is not null && part.IsChoice)
+            return Refuse(part, path, $"cannot be dropped, because rows may have it. Write Unrelated(\"{path}\").");
+        if (!NeedsDefault(part, parent))
+            return part;
+        return drop?.Meanwhile is { Default: { } json } value && value.HasTypeOf(part) && StoredJson.Fits(json, part)
+            ? part with { Default = json, DefaultSince = Revision }
+            : Refuse(
+                part, path,
+                $"is stored without a default, and this release lacks it. Keep it, or write {DropOf(path)} with the "
+                + $"{part} that earlier releases shall see in new data.");
+    }
+
+    private string DropOf(string path) => $"Drop({_catalog.Version + 1}, \"{path}\", meanwhile: …)";
+
+    private Shape Added(Shape shape) =>
+        shape with { Since = Revision, DefaultSince = Revision, Parts = [.. shape.Parts.Select(Added)] };
+
+    /// <summary>No query is stored, so it may change in any way. The catalog only has its first defaults.</summary>
+    private Shape Refuse(Shape stored, string path, string problem)
+    {
+        if (!IsOfQuery(path))
+            _problems.Add($"'{path}' {problem}");
+        return stored;
+    }
+
+    private static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
+
+    private static bool NeedsDefault(Shape part, string parent) =>
+        parent.Length > 0 && part is { IsChoice: false, Default: null };
+
+    private static string RenameOf(Shape part, string parent) => part.Kind switch
+    {
+        ShapeKind.EnumMember => $"[JsonStringEnumMemberName(\"{part.Name}\")] on it",
+        ShapeKind.Subclass => $"[RaftType(\"{part.Name}\")] on it",
+        _ when parent.Length > 0 => $"[RaftRenamed(\"{part.Name}\")] on it",
+        _ when TableSchema.GroupOf(part) is [_, ..] group => $"[RaftType(\"{part.Name[group.Length..]}\")] on it",
+        _ => $"Table<…>(\"{part.Name}\") as before",
+    };
+
+    private static string? MovedElement(Shape stored, Shape own)
+    {
+        var before = stored.Elements.Split(',');
+        return before.Zip(own.Elements.Split(','))
+            .FirstOrDefault(one => one.Second.Length > 0 && one.First != one.Second && before.Contains(one.Second))
+            .Second;
+    }
+}

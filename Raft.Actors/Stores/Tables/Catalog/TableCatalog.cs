@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>A table in the catalog.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Id">The prefix of its rows. A name that is used again gets a new one.</param>
+/// <param name="Revision">The revision that has last changed its shape. Rows from then on are complete.</param>
+internal sealed record StoredTable(string Name, long Id, long Revision)
+{
+    public byte[] Prefix { get; } = KeyBytes.PrefixOf(Id);
+}
+
+/// <summary>
+/// The replicated description of all stored data: the union of what the releases have declared, less what was dropped.
+/// It is enough to read each row without the application's code.
+/// </summary>
+/// <param name="Revision">Grows with each change. Rows, timers, effects and receipts name the one they follow.</param>
+/// <param name="Version">The active version.</param>
+/// <param name="CompleteVersion">The version up to which all fills have ended.</param>
+/// <param name="ActivatedAt">The revision of the last activation. No earlier release writes any more.</param>
+/// <param name="LastId">The highest id of a table or an index.</param>
+/// <param name="Root">See <see cref="TableSchema.Root"/>.</param>
+/// <param name="Tables">The tables.</param>
+/// <param name="Indexes">The indexes, also those that are not built yet.</param>
+/// <param name="Steps">The steps that were activated.</param>
+internal sealed record TableCatalog(
+    long Revision, int Version, int CompleteVersion, long ActivatedAt, long LastId, Shape Root,
+    ImmutableArray<StoredTable> Tables, ImmutableArray<TableIndex> Indexes, ImmutableArray<TableStep> Steps)
+{
+    public static readonly TableCatalog Empty = new(0, 1, 1, 0, 0, new("", ShapeKind.Record, "", []), [], [], []);
+
+    /// <summary>Reads a catalog. No bytes are the empty one.</summary>
+    /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
+    public static TableCatalog Read(ReadOnlyMemory<byte> bytes)
+    {
+        var from = new CompactReader(bytes);
+        var catalog = bytes.IsEmpty ? Empty : new(
+            from.Number(), (int)from.Number(), (int)from.Number(), from.Number(), from.Number(), Shape.Read(ref from),
+            from.List((ref rest) => new StoredTable(rest.Text(), rest.Number(), rest.Number())),
+            from.List(TableIndex.Read), from.List(TableStep.Read));
+        return from.Complete ? catalog : throw new InvalidDataException("the catalog of its tables cannot be read");
+    }
+
+    /// <summary>The forms that a row of a table can have: its own type, and its subclasses.</summary>
+    public static IEnumerable<Shape> VariantsOf(Shape? table) => table?.Parts is [_, var row]
+        ? row.Parts.Where(part => part.Kind == ShapeKind.Subclass).Prepend(row)
+        : [];
+
+    /// <summary>A property of a table's rows, or null.</summary>
+    public static Shape? ColumnOf(Shape? table, string name) =>
+        VariantsOf(table).Select(variant => variant.Find(name)).FirstOrDefault(found => found is not null);
+
+    /// <summary>The paths of a table's property in all forms of its rows.</summary>
+    public IEnumerable<string> PathsOf(string table, string column) =>
+        VariantsOf(Root.Find(table)).Select(variant => $"{variant.PathIn(table)}.{column}");
+
+    public ReadOnlyMemory<byte> Write() => Root
+        .WriteTo(new CompactWriter().Number(Revision).Number(Version).Number(CompleteVersion)
+            .Number(ActivatedAt).Number(LastId))
+        .List(Tables, (to, table) => to.Text(table.Name).Number(table.Id).Number(table.Revision))
+        .List(Indexes, (to, index) => index.WriteTo(to)).List(Steps, (to, step) => step.WriteTo(to)).Written;
+
+    /// <summary>The next revision. Unchanged parts of the root must be the same objects as before.</summary>
+    public TableCatalog Next(Shape root, IEnumerable<TableIndex> indexes)
+    {
+        var (revision, id) = (Revision + 1, LastId);
+        return this with
+        {
+            Revision = revision,
+            Root = root,
+            Tables = [.. root.Parts.Where(part => TableSchema.GroupOf(part).Length == 0).Select(TableOf)],
+            Indexes = [.. indexes.Select(index => index.Id == 0 ? index with { Id = ++id } : index)],
+            LastId = id,
+        };
+
+        StoredTable TableOf(Shape shape) => Tables.FirstOrDefault(table => table.Name == shape.Name) is not { } known
+            ? new(shape.Name, ++id, revision)
+            : ReferenceEquals(shape, Root.Find(shape.Name)) ? known : known with { Revision = revision };
+    }
+
+    /// <summary>The catalog after some steps. The indexes of what they drop go with it.</summary>
+    public TableCatalog Activate(int version, ImmutableArray<TableStep> steps)
+    {
+        var dropped = steps.Where(step => step.Kind == StepKind.Drop).Select(step => step.Path).ToHashSet();
+        var indexes = Indexes.Where(index => !dropped.Contains(index.Table)
+            && !dropped.Overlaps(index.Columns.SelectMany(column => PathsOf(index.Table, column))));
+        return Next(Without(Root, ""), indexes) with
+        {
+            Version = version,
+            ActivatedAt = Revision + 1,
+            Steps = Steps.AddRange(steps),
+        };
+
+        Shape Without(Shape shape, string path) => WithParts(shape, shape.Parts
+            .Where(part => !dropped.Contains(part.PathIn(path))).Select(part => Without(part, part.PathIn(path))));
+    }
+
+    /// <summary>Returns the same shape if it has these parts already.</summary>
+    public static Shape WithParts(Shape shape, IEnumerable<Shape> parts) =>
+        parts.ToImmutableArray() is var all && all.SequenceEqual(shape.Parts, ReferenceEquals)
+            ? shape
+            : shape with { Parts = all };
+}

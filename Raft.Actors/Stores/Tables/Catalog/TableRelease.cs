@@ -1,0 +1,178 @@
+using System.Collections.Concurrent;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Text;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The <see cref="RaftOnceAttribute"/> of a command: the stored name of its property, and its time.</summary>
+internal sealed record OnceKey(string Property, long KeepMs);
+
+/// <summary>The code of a fill.</summary>
+internal sealed record TableFill(
+    TableAccess Table, string Column, FieldInfo Field, Func<object, object, object?> Value);
+
+/// <summary>Collects and checks what the constructor of a <see cref="RaftTableMachine"/> declares.</summary>
+internal sealed class TableRelease(MachineCore core)
+{
+    private const int MaxNameLength = 64, MaxOnceHours = 10 * 366 * 24;
+
+    private const string KeyRule = $"{KeyOrder.Rule}, without a JsonConverter or [Flags]";
+
+    // Each node, shard and repair creates a machine, and describing a type runs its constructors.
+    private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<
+        JsonFormat, ConcurrentDictionary<Type, Shape>> Shapes = [];
+
+    private readonly List<Shape> _tables = [];
+    private readonly List<TableIndex> _indexes = [];
+    private readonly List<string> _unrelated = [];
+    private readonly List<TableStep> _steps = [];
+
+    public MachineCore Core => core;
+
+    public JsonFormat Format => core.Handlers.Bytes.Format!;
+
+    /// <summary>The idempotency keys, by the names of their commands.</summary>
+    public Dictionary<string, OnceKey> OnceKeys { get; } = [];
+
+    public Dictionary<(int Version, string Path), TableFill> Fills { get; } = [];
+
+    /// <summary>The shape of a type in this release. It is thread-safe.</summary>
+    public Shape ShapeOf(Type type) => Shapes.GetOrCreateValue(Format)
+        .GetOrAdd(type, static (one, format) => new ShapeDescriber(format, isForCatalog: true).Of(one), Format);
+
+    public TableAccess AddTable(string name, Type key, Type row)
+    {
+        core.Handlers.CheckIsOpen();
+        Require(
+            name is { Length: > 0 and <= MaxNameLength }
+                && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'),
+            $"The name of the table '{name}' must have 1 to {MaxNameLength} ASCII letters, digits, '-' or '_'");
+        Require(
+            !_tables.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)),
+            $"There is a table '{name}' already");
+        var table = new Shape(
+            name, ShapeKind.Collection, Shape.Map,
+            [Checked(key, $"A key of {name}"), Checked(row, $"A row of {name}")]);
+        Require(IsKey(table.Parts[0]), $"{TypeNames.Show(key)} cannot be the key of {name}. {KeyRule}");
+        if (IndexedMembers.ProblemOf(row) is { } problem)
+            throw new InvalidOperationException(problem);
+        var indexes = IndexedMembers.Of(row).ToDictionary(
+            index => index.Name, index => new TableIndex(name, [.. index.Members.Select(Indexed)], index.IsUnique));
+        _tables.Add(table);
+        _indexes.AddRange(indexes.Values);
+        return new TableAccess(this, table, key, row, indexes);
+
+        string Indexed(StoredMember member) => ColumnOf(table, member) is { } column && IsKey(column)
+            ? column.Name
+            : throw new InvalidOperationException($"{row.Name}.{member.Declared.Name} cannot have an index. {KeyRule}");
+    }
+
+    public void AddUnrelated(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        core.Handlers.CheckIsOpen();
+        _unrelated.Add(path);
+    }
+
+    public void AddStep(TableStep step)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(step.Path);
+        core.Handlers.CheckIsOpen();
+        Require(!_steps.Exists(other => $"{other}" == $"{step}"), $"The constructor has {step} twice");
+        _steps.Add(step);
+    }
+
+    public void AddFill(int version, TableAccess table, LambdaExpression property, Func<object, object, object?> value)
+    {
+        var name = IndexedMembers.NameOf([property]);
+        var member = StoredRecord.Of(table.RowType).Members.FirstOrDefault(one => one.Declared.Name == name);
+        if (member is null || ColumnOf(table.Shape, member) is not { Default: not null } column)
+            throw new InvalidOperationException(
+                $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null");
+        AddStep(new(version, StepKind.Fill, column.PathIn(table.Name)));
+        Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value);
+    }
+
+    /// <summary>The shape of a type, with a value as its default.</summary>
+    public Shape DescribeValue(object? value, Type type, string place)
+    {
+        using var culture = InvariantScope.Begin();
+        return Checked(type, place) with { Default = Encoding.UTF8.GetString(Format.WriteValue(value!, type)) };
+    }
+
+    /// <summary>The constructor has ended.</summary>
+    /// <param name="oldest">See <see cref="TableSchema.Oldest"/>.</param>
+    public TableSchema Close(int oldest)
+    {
+        var root = TableCatalog.Empty.Root with { Parts = [.. _tables, .. core.Handlers.All.Select(Describe)] };
+        var versions = _steps.Select(step => step.Version).Distinct().Order().ToList();
+        Require(
+            versions.SequenceEqual(Enumerable.Range(oldest + 1, versions.Count)),
+            $"The versions of drops and fills must count up from {oldest + 1}. If you have deleted those of a version, "
+            + "write Succeeds(thatVersion)");
+        var paths = PathsIn(root, "").ToHashSet();
+        foreach (var step in _steps.Where(step => step.Kind == StepKind.Drop))
+            Require(
+                !paths.Contains(step.Path),
+                $"{step} names what this release still declares. Remove that. To use the name again, activate the drop "
+                + $"first, and then replace its line with Succeeds({step.Version})");
+        return new(
+            root, [.. _indexes],
+            [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
+            [.. _unrelated], oldest, [.. _steps.OrderBy(step => step.Version)]);
+
+        static IEnumerable<string> PathsIn(Shape shape, string path) =>
+            shape.Parts.SelectMany(part => PathsIn(part, part.PathIn(path))).Prepend(path);
+    }
+
+    private static void Require(bool holds, string problem)
+    {
+        if (!holds)
+            throw new InvalidOperationException(problem);
+    }
+
+    // Which of two names of one number gets written can change with the next member.
+    private static bool IsKey(Shape shape) => KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape)
+        && shape.Flatten()
+            .All(one => one.Kind != ShapeKind.Enum || Enum.GetNames(one.Source!).Length == one.Parts.Length);
+
+    private static Shape? ColumnOf(Shape table, StoredMember member) => TableCatalog.VariantsOf(table)
+        .SelectMany(variant => variant.Parts).FirstOrDefault(part => part.CodeName == member.Declared.Name);
+
+    private Shape Describe(HandledType message)
+    {
+        var shape = Checked(message.Type, message.Type.Name);
+        CheckUnversioned(message.Reply, $"{message.Type.Name}'s reply", isReply: true);
+        foreach (var member in message.Kind == MessageKind.Command ? StoredRecord.Of(message.Type).Members : [])
+        {
+            if (member.Mark<RaftOnceAttribute>() is not { } once)
+                continue;
+            var (place, key) = ($"{message.Type.Name}.{member.Declared.Name}",
+                shape.Parts.FirstOrDefault(part => part.CodeName == member.Declared.Name));
+            Require(key is not null && IsKey(key), $"{place} cannot have [RaftOnce]. {KeyRule}");
+            Require(key!.Default is null or "null", $"{place} has [RaftOnce], so its default can only be null");
+            Require(once.Hours is > 0 and <= MaxOnceHours, $"The Hours of {place} must be positive, up to ten years");
+            Require(
+                OnceKeys.TryAdd(message.Name, new(key.Name, (long)(once.Hours * TimeSpan.MillisecondsPerHour))),
+                $"{message.Type.Name} can have only one [RaftOnce]. Use a tuple for a key of several values");
+        }
+
+        return shape with { Name = TableSchema.NameOf(message.Kind, message.Name) };
+    }
+
+    private Shape Checked(Type type, string place)
+    {
+        CheckUnversioned(type, place, isReply: false);
+        var shape = ShapeOf(type);
+        Require(
+            shape.Flatten().All(part => part.Type != ShapeDescriber.TooLarge),
+            $"{place} has too many nested properties for a catalog. Split it into several tables");
+        return shape;
+    }
+
+    // A property with [Since] is not written while it has its default, so its meaning would depend on the code.
+    private void CheckUnversioned(Type type, string place, bool isReply) => Require(
+        core.Handlers.Check(type, place, isReply) == 1,
+        $"{place} has a [Since] or a Version, which a RaftTableMachine does not use. Remove it");
+}

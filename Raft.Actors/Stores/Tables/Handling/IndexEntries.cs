@@ -1,0 +1,78 @@
+using System.Text.Json;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The index entries of one row. They follow from its complete JSON, so every release writes the same.
+/// </summary>
+/// <param name="tables">The transaction.</param>
+/// <param name="table">The row's table.</param>
+/// <param name="key">The row's key in <see cref="TableHead.Data"/>.</param>
+internal readonly struct IndexEntries(TableTransaction tables, BoundTable table, Row key)
+{
+    /// <summary>The row that an entry refers to.</summary>
+    public static Row RowOf(Row entry, BoundTable table, RowTransaction rows, RowChanges? asOf = null)
+    {
+        var length = (int)new CompactReader(entry.Value).Number();
+        return rows.Find(Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. entry.Name.Span[^length..]]), asOf)
+            ?? throw rows.Damage($"an index of {table.Stored.Name} has an entry without a row");
+    }
+
+    /// <summary>Follows a change of the row in all indexes, also in those that are being built.</summary>
+    public void Replace(TableRow? old, TableRow? next)
+    {
+        var (before, after) = (JsonOf(old), JsonOf(next));
+        foreach (var (index, columns) in table.Indexes)
+        {
+            var build = tables.BuildOf(index);
+            var (gone, added) = (ValuesOf(before, index, columns), ValuesOf(after, index, columns));
+            if (build is { IsStuck: true } || gone.Bytes.AsSpan().SequenceEqual(added.Bytes))
+                continue;
+            if (gone.Bytes is not null)
+                tables.Rows.Put(EntryOf(gone.Bytes));
+            if (Add(index, added, next ?? default) is { } problem && build is null or { Problems.IsEmpty: true })
+                throw tables.Fail(new($"the index {index.Name} refuses the row: {problem}"));
+        }
+    }
+
+    /// <summary>Adds the row to an index that is being built. Returns how it violates that index, or null.</summary>
+    public string? Build(TableIndex index, Shape[] columns, TableRow row) =>
+        Add(index, ValuesOf(JsonOf(row), index, columns), row);
+
+    /// <summary>The id of the index and the row's values, or no bytes if the row is not in the index.</summary>
+    private static (byte[]? Bytes, bool HasNull) ValuesOf(JsonElement? row, TableIndex index, Shape[] columns)
+    {
+        if (row is null)
+            return default;
+        var (to, hasNull) = (new CompactWriter().Number(index.Id), false);
+        foreach (var column in columns)
+        {
+            hasNull |= !row.Value.TryGetProperty(column.Name, out var value) || value.ValueKind == JsonValueKind.Null;
+            to.Key(value, column);
+        }
+
+        return hasNull && columns.Length == 1 ? default : (to.Written.ToArray(), hasNull);
+    }
+
+    private JsonElement? JsonOf(TableRow? row) => row is { } known ? StoredJson.Parse(table.Complete(known)) : null;
+
+    private Row EntryOf(byte[] values) =>
+        Row.Key(TableHead.Entries, (byte[])[.. values, .. key.Name.Span[table.Stored.Prefix.Length..]]);
+
+    private string? Add(TableIndex index, (byte[]? Bytes, bool HasNull) values, TableRow row)
+    {
+        if (values.Bytes is null)
+            return null;
+        if (values.Bytes.Length - KeyBytes.PrefixOf(index.Id).Length > TableLimits.KeyBytes)
+            return $"the values of {row.KeyText} have more than {TableLimits.KeyBytes} bytes";
+        var entry = EntryOf(values.Bytes);
+        var other = !index.IsUnique || values.HasNull ? null
+            : tables.Rows.WithPrefix(TableHead.Entries, values.Bytes)
+                .FirstOrDefault(one => Row.Order.Compare(one, entry) != 0);
+        if (other is not null)
+            return $"{row.KeyText} has the same values as {TableRow.Of(RowOf(other, table, tables.Rows)).KeyText}";
+        tables.Rows.Put(entry.With(new CompactWriter(2).Number(entry.Name.Length - values.Bytes.Length).Written));
+        return null;
+    }
+}

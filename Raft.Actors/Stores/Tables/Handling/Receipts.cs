@@ -1,0 +1,102 @@
+using System.Text.Json;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The receipt for the <see cref="RaftOnceAttribute"/> key of one command. It has the time of its end, the command and
+/// the reply. A second row sorts the receipts by that time, so a chore finds the expired ones.
+/// </summary>
+internal sealed class Receipts(
+    TableTransaction tables, Row key, string keyText, StoredMessage command, long clockMs, long keepMs)
+{
+    private const byte ByKey = 0, ByEnd = 1;
+    private const int MaxRemoved = 2000;
+
+    private Row? _old;
+
+    /// <summary>Returns null if the command has no key.</summary>
+    public static Receipts? For(TableTransaction tables, StoredMessage command, OnceKey once, long clockMs)
+    {
+        var shape = tables.Binding[MessageKind.Command, command.Name].Stored.Find(once.Property)!;
+        if (shape.Since > command.Revision
+            || !StoredJson.Parse(command.Json).TryGetProperty(once.Property, out var value)
+            || value.ValueKind == JsonValueKind.Null)
+            return null;
+        var name = new CompactWriter().Byte(ByKey).Text(command.Name).Text(once.Property).Number(shape.Since);
+        var limit = name.Written.Length + TableLimits.KeyBytes;
+        return name.Key(value, shape).Written.Length <= limit
+            ? new(tables, Row.Key(TableHead.Receipts, name.Written), value.GetRawText(), command, clockMs, once.KeepMs)
+            : throw new CommandFailedException($"the key {once.Property} has more than {TableLimits.KeyBytes} bytes");
+    }
+
+    /// <summary>
+    /// The second rows of the receipts that have ended before a time. The search begins where the last one has ended,
+    /// so it does not pass all deleted rows that wait for a snapshot.
+    /// </summary>
+    public static IEnumerable<Row> Expired(RowTransaction rows, long clockMs)
+    {
+        var fromMs = new CompactReader(rows.Find(MetaRows.Key(MetaKind.Expired))?.Value ?? default).Number();
+        return rows.Between(TableHead.Receipts, EndingAt(fromMs), EndingAt(clockMs), false, rows.Changes);
+    }
+
+    public static void RemoveExpired(RowTransaction rows, long clockMs, long maxBytes)
+    {
+        foreach (var row in Expired(rows, clockMs).Take(MaxRemoved).TakeWhile(_ => rows.Changes.Bytes < maxBytes))
+        {
+            rows.Delete(row);
+            rows.Put(Row.Key(TableHead.Receipts, row.Name[EndingAt(EndOf(row)).Length..]));
+            rows.Put(MetaRows.Key(MetaKind.Expired).With(row.Value));
+        }
+    }
+
+    /// <summary>The reply to the command that has used this key, or null if none has.</summary>
+    /// <param name="read">Reads a reply as this release does.</param>
+    /// <exception cref="CommandFailedException">That reply is not one to this command.</exception>
+    public ReadOnlyMemory<byte>? FirstReply(Func<ReadOnlyMemory<byte>, Decoded> read)
+    {
+        _old = tables.Rows.Find(key);
+        var from = new CompactReader(_old?.Value ?? default);
+        if (_old is null || from.Number() < clockMs)
+            return null;
+        var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
+        var problem = !IsRepetitionOf(json, revision) ? "with other values"
+            : read(reply) is { Value: null, IsNull: false } unreadable
+                ? $"but this release cannot read its reply: {unreadable.Problem}"
+            : null;
+        return problem is null ? reply : throw new CommandFailedException(
+            $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
+    }
+
+    public void Keep(ReadOnlyMemory<byte> reply)
+    {
+        if (_old is not null)
+            tables.Rows.Put(SecondRow(EndOf(_old)));
+        var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
+        tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written));
+        value.Number(Math.Min(command.Revision, tables.Catalog.Revision)).Blob(command.Json.Span).Blob(reply.Span);
+        tables.Rows.Put(key.With(value.Written));
+    }
+
+    private static long EndOf(Row either) => new CompactReader(either.Value).Number();
+
+    private static byte[] EndingAt(long endMs) => new CompactWriter(16).Byte(ByEnd).Integer(endMs).Written.ToArray();
+
+    private Row SecondRow(long endMs) => Row.Key(TableHead.Receipts, (byte[])[.. EndingAt(endMs), .. key.Name.Span]);
+
+    /// <summary>Both get the catalog's values for what they lack, so an added property is no difference.</summary>
+    private bool IsRepetitionOf(ReadOnlyMemory<byte> first, long revision)
+    {
+        var shape = tables.Binding[MessageKind.Command, command.Name].Stored;
+        try
+        {
+            return first.Span.SequenceEqual(command.Json.Span) || StoredJson.AreEqual(
+                StoredJson.Parse(StoredJson.Complete(first, shape, revision)),
+                StoredJson.Parse(StoredJson.Complete(command.Json, shape, command.Revision)));
+        }
+        catch (CommandFailedException)
+        {
+            return false;                       // the caller must learn that the key is used
+        }
+    }
+}

@@ -1,0 +1,132 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Runs the user's handlers in a <see cref="TableTransaction"/>, and reads their messages by the catalog.
+/// </summary>
+/// <param name="core">Has the handlers.</param>
+/// <param name="release">What the constructor has declared.</param>
+/// <param name="applied">Returns the applied catalog, for code outside a transaction.</param>
+internal sealed class TableHandlers(MachineCore core, TableRelease release, Func<CatalogBinding> applied) : IHandlerHost
+{
+    private TypedBytes Bytes => core.Handlers.Bytes;
+
+    private TableTransaction? Current => HandlerScope.Find(core)?.State as TableTransaction;
+
+    public MachineStep Run(HandlerScope scope, MachineEntry entry)
+    {
+        var tables = (TableTransaction)scope.State;
+        var savepoint = tables.Rows.Changes;
+        try
+        {
+            var message = StoredMessage.Read(entry.Command)
+                ?? throw new CommandFailedException("the bytes are no command of a RaftTableMachine");
+            var reply = RunOnce(scope, tables, message);
+            var work = scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0);
+            tables.CheckSize(reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf));
+            return new MachineStep(tables, work) { CommandBytes = entry.Command, ReplyBytes = reply };
+        }
+        catch
+        {
+            // The handler may have turned the real cause into an exception of its own.
+            var cause = tables.Obstacle ?? scope.Missing;
+            tables.RollBack(savepoint);
+            if (cause is not null)
+                throw cause;
+            throw;
+        }
+    }
+
+    public ReadOnlyMemory<byte> Answer(TableTransaction tables, ReadOnlyMemory<byte> query)
+    {
+        if (core.Handlers.OfQuery(query) is not { } handler)
+            return core.Query(core.Initial, query);
+
+        // A new group has no rows that a default could apply to. A query's changes are never stored.
+        if (tables.Catalog.Revision == 0)
+            tables.SetCatalog(tables.Binding.Declared);
+        tables.Binding.CheckFits();
+        using var scope = new HandlerScope(core, tables, PendingWork.Empty, null);
+        var plain = Bytes.Read(query, handler.Type);
+        if ((plain.Value ?? Read(MessageKind.Query, query, handler.Type).Value) is not { } known)
+            return TypedBytes.Refusal(plain.Problem);
+        try
+        {
+            var reply = Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer);
+            tables.ThrowIfFailed();
+            return reply;
+        }
+        catch
+        {
+            tables.Rows.ThrowIfDiskFailed();
+            if (tables.Obstacle is { IsTemporary: false } or { TooOld: not null })
+                return TypedBytes.Refusal(tables.Obstacle.Message);
+            tables.ThrowIfFailed();
+            throw;
+        }
+    }
+
+    public ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written)
+    {
+        if (Bytes.DifferenceOnReading(message, written, message.GetType()) is { } difference)
+            throw new CommandFailedException(difference);
+        return Current is { } tables
+            ? (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write()
+            : written;
+    }
+
+    private ReadOnlyMemory<byte> RunOnce(HandlerScope scope, TableTransaction tables, StoredMessage message)
+    {
+        var handler = core.Handlers.OfCommand(message.Name)
+            ?? throw tables.Fail(StoredJson.Unknown($"the command '{message.Name}'"));
+        var receipt = release.OnceKeys.TryGetValue(message.Name, out var once)
+            ? Readable(tables, () => Receipts.For(tables, message, once, scope.Context.ClockMs))
+            : null;
+        if (receipt?.FirstReply(reply => Bytes.ReadAnswer(reply, handler.Reply)) is { } first)
+            return first;
+        var value =
+            handler.Run(Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type)));
+        var written = Bytes.WriteJson(value, handler.Reply, Purpose.Answer);
+        tables.ThrowIfFailed();
+        if (scope.Missing is { } caught)
+            throw caught;
+        receipt?.Keep(written);
+        return written;
+    }
+
+    private static T Readable<T>(TableTransaction tables, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            throw tables.Fail(broken as CommandFailedException ?? new($"the command cannot be read: {broken.Message}"));
+        }
+    }
+
+    public Decoded Read(MessageKind kind, ReadOnlyMemory<byte> message, Type type)
+    {
+        try
+        {
+            return new(Read(Current?.Binding ?? applied(), kind, StoredMessage.Read(message)!.Value, type), "");
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            return new(null, broken.Message);
+        }
+    }
+
+    private object Read(CatalogBinding binding, MessageKind kind, StoredMessage message, Type type)
+    {
+        binding.CheckFits();
+        var shapes = binding[kind, message.Name];
+        if (shapes.IsSame && message.Revision >= binding.Catalog.ActivatedAt
+            && release.Format.Read("", message.Json, type).Value is { } plain)
+            return plain;
+        var (json, hidden) =
+            StoredJson.Project(StoredJson.Complete(message.Json, shapes.Stored, message.Revision), shapes);
+        var (value, problem) = hidden is null ? release.Format.Read("", json, type) : throw StoredJson.Unknown(hidden);
+        return value ?? throw TableFailure.NeedsUpgrade($"this release cannot read '{message.Name}': {problem}");
+    }
+}

@@ -1,0 +1,169 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Collections.Immutable;
+using System.Text;
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>A range of a table or of one of its indexes, with its bounds as <see cref="KeyBytes"/>.</summary>
+internal sealed record TableScan
+{
+    private readonly TableAccess _table;
+    private readonly TableTransaction _tables;
+    private readonly RowChanges _asOf;
+    private readonly byte[] _id;
+    private readonly ImmutableArray<string> _columns;
+
+    /// <param name="table">The table.</param>
+    /// <param name="tables">The transaction, whose later changes the range does not see.</param>
+    /// <param name="id">The prefix of the table or the index.</param>
+    /// <param name="columns">The properties of the index, or none.</param>
+    public TableScan(TableAccess table, TableTransaction tables, byte[] id, ImmutableArray<string> columns)
+    {
+        (_table, _tables, _asOf, _id, _columns) = (table, tables, tables.Rows.Changes, id, columns);
+        (Fixed, List, Low, High) = (id, id, id, KeyBytes.After(id));
+        Rest = columns.IsEmpty
+            ? [table.Shape.Parts[0]]
+            : [.. columns.Select(one => TableCatalog.ColumnOf(table.Shape, one)!)];
+    }
+
+    public bool IsDescending { get; init; }
+
+    /// <summary>The bytes before those to which the next bound applies.</summary>
+    private byte[] Fixed { get; init; }
+
+    /// <summary>The shapes of the values that follow. A bound for several is a tuple.</summary>
+    private ImmutableArray<Shape> Rest { get; init; }
+
+    /// <summary>The prefix that says which list this is. Other bounds may move from one page to the next.</summary>
+    private byte[] List { get; init; }
+
+    private byte[] Low { get; init; }
+
+    private byte[] High { get; init; }
+
+    public TableScan Narrow(RangeBound bound)
+    {
+        if (bound.Kind == BoundKind.StartingWith)
+            return Within(
+                [.. Fixed, KeyBytes.NotNull, .. new CompactWriter().Characters((string)bound.Value).Written.Span]);
+
+        // One value begins with a byte that tells it from null, and the rest of a tuple does not.
+        byte[] notNull = Rest.Length == 1 ? [.. Fixed, KeyBytes.NotNull] : Fixed;
+        var parts = Rest is [var tuple] ? tuple.Parts : Rest;
+        if (bound.Kind == BoundKind.Under)
+        {
+            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0])];
+            return Within(first) with { Fixed = first, Rest = parts[1..] };
+        }
+
+        var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
+        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape)[1..]];
+        return bound.Kind switch
+        {
+            BoundKind.From => Between(at, High),
+            BoundKind.After => Between(KeyBytes.After(at), High),
+            BoundKind.Through => Between(notNull, KeyBytes.After(at)),
+            BoundKind.Before => Between(notNull, at),
+            _ => Within(at),
+        };
+    }
+
+    /// <summary>The rows of the table, or the entries of the index.</summary>
+    public IEnumerable<Row> Positions()
+    {
+        CheckHandler();
+        var stored = _columns.IsEmpty ? TableHead.Data : TableHead.Entries;
+        foreach (var position in _tables.Rows.Between(stored, Low, High, IsDescending, _asOf))
+        {
+            yield return position;
+            CheckHandler();
+        }
+    }
+
+    public RaftItem<TKey, TRow> ItemAt<TKey, TRow>(Row position)
+    {
+        var row = _columns.IsEmpty
+            ? position
+            : IndexEntries.RowOf(position, _tables.Binding[_table.Name], _tables.Rows, _asOf);
+        _tables.Charge(row);
+        return new((TKey)_table.KeyIn(_tables, row), (TRow)_table.RowIn(_tables, row));
+    }
+
+    /// <summary>A token has no id, so it survives the rebuild of its index. Its format never changes.</summary>
+    public string TokenOf(Row last)
+    {
+        byte[] token = [.. new byte[sizeof(uint)], .. last.Name.Span[List.Length..]];
+        BinaryPrimitives.WriteUInt32LittleEndian(token, ChecksumOf(token.AsSpan(sizeof(uint))));
+        return Base64Url.EncodeToString(token);
+    }
+
+    /// <exception cref="InvalidPageTokenException">The token is not one of this list.</exception>
+    public TableScan Beyond(string token)
+    {
+        var bytes = new byte[Base64Url.GetMaxDecodedLength(token.Length)];
+        if (Base64Url.DecodeFromChars(token, bytes, out _, out var length) != OperationStatus.Done
+            || length < sizeof(uint)
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(bytes.AsSpan(sizeof(uint)..length)))
+            throw new InvalidPageTokenException();
+        byte[] last = [.. List, .. bytes.AsSpan(sizeof(uint)..length)];
+        return IsDescending ? Between(Low, last) : Between([.. last, 0], High);
+    }
+
+    private uint ChecksumOf(ReadOnlySpan<byte> position) => Crc32C.Of(
+    [
+        .. Encoding.UTF8.GetBytes($"{_table.Name}:{string.Join(',', _columns)}:{(IsDescending ? '-' : '+')}"),
+        .. new CompactWriter().Blob(List.AsSpan(_id.Length)).Raw(position).Written.Span,
+    ]);
+
+    private TableScan Within(byte[] prefix) =>
+        Between(prefix, KeyBytes.After(prefix)) with { List = prefix.Length > List.Length ? prefix : List };
+
+    private TableScan Between(byte[] low, byte[] high) => this with
+    {
+        Low = low.AsSpan().SequenceCompareTo(Low) > 0 ? low : Low,
+        High = high.AsSpan().SequenceCompareTo(High) < 0 ? high : High,
+    };
+
+    private void CheckHandler()
+    {
+        if (_table.Current != _tables)
+            throw new InvalidOperationException($"This range of {_table.Name} belongs to a handler that has ended");
+    }
+}
+
+/// <summary>The public form of a <see cref="TableScan"/>.</summary>
+internal sealed class TableRange<TBound, TKey, TRow>(TableScan scan) : RaftRange<TBound, RaftItem<TKey, TRow>>
+{
+    public override RaftRange<TBound, RaftItem<TKey, TRow>> Descending() =>
+        new TableRange<TBound, TKey, TRow>(scan with { IsDescending = true });
+
+    public override RaftPage<RaftItem<TKey, TRow>> Page(int size, string? token = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, TableLimits.ReadRows);
+        var (items, last) = (new List<RaftItem<TKey, TRow>>(), default(Row));
+        foreach (var position in (string.IsNullOrEmpty(token) ? scan : scan.Beyond(token)).Positions())
+        {
+            if (items.Count == size)
+                return new(new(items), scan.TokenOf(last!));
+            items.Add(scan.ItemAt<TKey, TRow>(last = position));
+        }
+
+        return new(new(items), null);
+    }
+
+    public override IEnumerator<RaftItem<TKey, TRow>> GetEnumerator() =>
+        scan.Positions().Select(scan.ItemAt<TKey, TRow>).GetEnumerator();
+
+    internal override RaftRange<TRest, RaftItem<TKey, TRow>> Match<TRest>(
+        RangeBound bound, Func<TBound, int> sideOf, Func<TBound, TRest> restOf) =>
+        new TableRange<TRest, TKey, TRow>(scan.Narrow(bound));
+
+    private protected override RaftRange<TBound, RaftItem<TKey, TRow>> Limit(
+        RangeBound bound, Func<TBound, int> sideOf) =>
+        new TableRange<TBound, TKey, TRow>(scan.Narrow(bound));
+}

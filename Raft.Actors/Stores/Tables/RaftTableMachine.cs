@@ -1,0 +1,136 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Text.Json;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The base class of a replicated state machine whose state is typed tables on disk. The constructor declares the
+/// tables, and registers a handler for each command, query and effect. A command is atomic: if its handler throws, no
+/// row, timer or effect changes.
+/// </summary>
+/// <remarks>
+/// Only the leader runs a command's handler, and the log holds what it wrote. So a release can change a handler without
+/// changing stored data, and handlers may use the clock, random values and configuration. A handler can run for a
+/// command that is then not committed, so it must not do I/O or keep anything outside the tables.
+/// </remarks>
+[SuppressMessage("Design", "CA1063", Justification = "Only the node disposes of it, and subclasses add nothing")]
+[SuppressMessage("Usage", "CA1816", Justification = "It has no finalizer")]
+[SuppressMessage("Design", "CA1033", Justification = "Only the node calls these members")]
+public abstract class RaftTableMachine : RaftMachine, IObjectMachine, IDurableStateMachine
+{
+    private readonly TableRelease _release;
+    private readonly Lazy<TableEngine> _engine;
+
+    /// <summary>Creates a state machine.</summary>
+    /// <param name="json">Options with your converters and naming policy, or null. Use one static instance.</param>
+    protected RaftTableMachine(JsonSerializerOptions? json = null)
+        : base("The rows are in tables, which raft tables lists.", typeof(string), json)
+    {
+        _release = new TableRelease(Core);
+        _engine = new(() => new TableEngine(Core, _release, _release.Close(FirstVersion)));
+    }
+
+    /// <summary>The tables measure themselves.</summary>
+    protected sealed override long? EstimatedBytes => null;
+
+    /// <summary>The constructor must have ended.</summary>
+    internal TableEngine Engine => _engine.Value;
+
+    MachineAbilities IStateMachine.Abilities =>
+        Engine.Abilities with { PendingWork = new AppliedPendingWork(Versions) };
+
+    bool IObjectMachine.HasSize => true;
+
+    long IStateMachine.StateBytes => Engine.Disk.Rows.Head.Rows.Bytes;
+
+    int IStateMachine.Level => FeatureLevel.Tables - 1 + Engine.Schema.Newest;
+
+    long IDurableStateMachine.UncommittedBytes => Engine.Disk.UncommittedBytes;
+
+    /// <summary>Declares a table. Mark properties of its rows with <see cref="RaftIndexAttribute"/>.</summary>
+    /// <typeparam name="TKey">A string, number, enum, GUID or date, or a tuple or a sealed record of these.</typeparam>
+    /// <typeparam name="TRow">An immutable record, or another storable type.</typeparam>
+    /// <param name="name">The stored name, which never changes: 1 to 64 ASCII letters, digits, '-' or '_'.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected RaftTable<TKey, TRow> Table<TKey, TRow>(string name)
+        where TKey : notnull
+        where TRow : notnull => new(_release.AddTable(name, typeof(TKey), typeof(TRow)));
+
+    /// <summary>
+    /// Says that this release lacks a stored name on purpose, and that no name which it adds is meant to replace it.
+    /// The stored values stay. A release that needs this line is refused with a message that has it.
+    /// </summary>
+    /// <param name="path">Such as <c>orders</c>, <c>orders.Lines.Note</c> or <c>command:place.Note</c>.</param>
+    protected void Unrelated(string path) => _release.AddUnrelated(path);
+
+    /// <summary>
+    /// Erases a table or a property that this release no longer declares, when you activate a version. Until then the
+    /// values stay, and you can roll back. Afterwards, earlier releases are refused.
+    /// </summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="path">Such as <c>orders</c>, <c>orders.Lines.Note</c> or <c>command:place.Note</c>.</param>
+    protected void Drop(int version, string path) => _release.AddStep(new(version, StepKind.Drop, path));
+
+    /// <summary>Erases a property that has never had a default, in the same way.</summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="path">Such as <c>orders.Fee</c>.</param>
+    /// <param name="meanwhile">Its value in new data until the activation, for releases that still read it.</param>
+    protected void Drop<T>(int version, string path, T meanwhile) =>
+        _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
+
+    /// <summary>
+    /// Computes a property for each row in which it still has its first default. The work begins when you activate a
+    /// version, and runs in the background. From then on earlier releases are refused, because their new rows would
+    /// lack the value.
+    /// </summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="table">The table.</param>
+    /// <param name="property">Names a property of the row that has a default, usually null.</param>
+    /// <param name="value">Gets the key and the row, and returns the value. It can read tables.</param>
+    /// <exception cref="InvalidOperationException">The expression names no such property.</exception>
+    protected void Fill<TKey, TRow, TValue>(
+        int version, RaftTable<TKey, TRow> table, Expression<Func<TRow, TValue>> property,
+        Func<TKey, TRow, TValue> value)
+        where TKey : notnull
+        where TRow : notnull
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        ArgumentNullException.ThrowIfNull(property);
+        ArgumentNullException.ThrowIfNull(value);
+        _release.AddFill(version, table.Access, property, (key, row) => value((TKey)key, (TRow)row));
+    }
+
+    int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => 0;
+
+    LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+        new(FeatureLevel.Tables, IsRequired: true);
+
+    ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command) =>
+        Engine.Apply(context, command);
+
+    ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) => Engine.Query(query);
+
+    Func<ReadOnlyMemory<byte>>? IStateMachine.QueryInBackground(ReadOnlyMemory<byte> query) => null;
+
+    IMachineImage IStateMachine.Capture() => Engine.Disk.Capture();
+
+    void IStateMachine.Restore(Stream image) => Engine.Load(disk => disk.Restore(image, 0));
+
+    void IStateMachine.Restore(Stream image, long index) => Engine.Load(disk => disk.Restore(image, index));
+
+    long IDurableStateMachine.Open(string folder, long memoryBytes) => Engine.Disk.Open(folder);
+
+    IStateChanges? IDurableStateMachine.CaptureChanges(long index) => Engine.Disk.CaptureChanges(index);
+
+    IMachineView IDurableStateMachine.OpenView() => Engine.Disk.OpenView();
+
+    void IDurableStateMachine.Resume(Stream changes, long index) => Engine.Load(disk => disk.Resume(changes, index));
+
+    void IDisposable.Dispose()
+    {
+        if (_engine.IsValueCreated)
+            Engine.Disk.Dispose();
+    }
+}

@@ -1,0 +1,102 @@
+using System.Runtime.ExceptionServices;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The rows that one request sees: its own changes, over the unapplied ones, over the applied state.</summary>
+internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? unapplied = null)
+{
+    private const int FirstChunk = 4, MaxChunk = 512, MaxChunkBytes = 1 << 20;
+
+    private readonly RowChanges _unapplied = unapplied ?? RowChanges.None;
+    private Exception? _diskFailure;
+
+    /// <summary>Its own changes. Assign an earlier value to undo the later ones.</summary>
+    public RowChanges Changes { get; set; } = RowChanges.None;
+
+    public void Put(Row row) => Changes = Changes.With(row);
+
+    public void Delete(Row row) => Put(Row.Key(row.Table, row.Name, row.Number));
+
+    /// <summary>A failed read says nothing about a command, whatever its handler has made of the exception.</summary>
+    public void ThrowIfDiskFailed()
+    {
+        if (_diskFailure is not null)
+            ExceptionDispatchInfo.Throw(_diskFailure);
+    }
+
+    /// <summary>The error for rows that contradict each other.</summary>
+    public Exception Damage(string problem) => _diskFailure = applied.DamageOf(problem);
+
+    /// <param name="key">The key.</param>
+    /// <param name="asOf">An earlier value of <see cref="Changes"/>, or null.</param>
+    public Row? Find(Row key, RowChanges? asOf = null)
+    {
+        if (((asOf ?? Changes).Find(key) ?? _unapplied.Find(key)) is { } changed)
+            return changed.IsDeleted ? null : changed;
+        try
+        {
+            return applied.Find(key.Table, key.Name, key.Number);
+        }
+        catch (Exception broken)
+        {
+            _diskFailure = broken;
+            throw;
+        }
+    }
+
+    /// <summary>The rows whose names have a prefix, after the one with a given name if that has any bytes.</summary>
+    public IEnumerable<Row> WithPrefix(RowTable table, byte[] prefix, ReadOnlyMemory<byte> after = default) =>
+        Between(table, after.IsEmpty ? prefix : [.. after.Span, 0], KeyBytes.After(prefix), false, Changes);
+
+    /// <summary>
+    /// The rows from one name up to, and not including, another. It reads them in chunks, because an abandoned cursor
+    /// of SQLite would hide all later commits from its connection.
+    /// </summary>
+    public IEnumerable<Row> Between(RowTable table, byte[] low, byte[] high, bool isDescending, RowChanges asOf)
+    {
+        for (var (size, hasMore) = (FirstChunk, true); hasMore; size = Math.Min(MaxChunk, size * 4))
+        {
+            var chunk = new List<Row>();
+            hasMore = low.AsSpan().SequenceCompareTo(high) < 0
+                && Fill(chunk, size, Merged(Row.Key(table, low), Row.Key(table, high, -1), isDescending, asOf));
+            foreach (var row in chunk)
+                yield return row;
+            if (hasMore && isDescending)
+                high = chunk[^1].Name.ToArray();
+            else if (hasMore)
+                low = [.. chunk[^1].Name.Span, 0];
+        }
+    }
+
+    private IEnumerable<Row> Merged(Row low, Row high, bool isDescending, RowChanges own)
+    {
+        var direction = isDescending ? Row.Backward : Row.Forward;
+        var stored = applied.Merged(isDescending ? high : low, direction)
+            .TakeWhile(row => Row.Order.Compare(row, low) >= 0 && Row.Order.Compare(row, high) < 0);
+        var logged = RowLayer.Over(_unapplied.Between(low, high, isDescending), stored, direction);
+        return RowLayer.Over(own.Between(low, high, isDescending), logged, direction).Where(row => !row.IsDeleted);
+    }
+
+    /// <summary>Returns whether more rows may follow.</summary>
+    private bool Fill(List<Row> chunk, int size, IEnumerable<Row> rows)
+    {
+        try
+        {
+            var bytes = 0;
+            foreach (var row in rows)
+            {
+                chunk.Add(row);
+                if (chunk.Count == size || (bytes += row.Value.Length) > MaxChunkBytes)
+                    return true;
+            }
+
+            return false;
+        }
+        catch (Exception broken)
+        {
+            _diskFailure ??= broken;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The state of a <see cref="RaftTableMachine"/> without its rows, and the layout of those.</summary>
+/// <param name="Rows">The size and the hash of all rows.</param>
+/// <param name="Position">The position of the last result.</param>
+internal record struct TableHead(RowSum Rows, long Position) : IRowHead<TableHead>
+{
+    /// <summary>See <see cref="MetaKind"/>. An image begins with these, so its reader has the catalog first.</summary>
+    public static readonly RowTable Meta = new(0, "Meta", HasNames: true);
+
+    /// <summary>The id of a table and the <see cref="KeyBytes"/> of a key: the <see cref="TableRow"/>.</summary>
+    public static readonly RowTable Data = new(1, "Data", HasNames: true);
+
+    /// <summary>The id of an index, its values and the row's key: the length of that key.</summary>
+    public static readonly RowTable Entries = new(2, "Entries", HasNames: true);
+
+    /// <summary>See <see cref="Machines.Receipts"/>.</summary>
+    public static readonly RowTable Receipts = new(3, "Receipts", HasNames: true);
+
+    private const int Format = 'T' | ('B' << 8) | ('L' << 16) | (1 << 24);
+
+    public static RowLayout Layout { get; } = new("tables", "tables-", [Meta, Data, Entries, Receipts], 256 << 20);
+
+    public static TableHead Read(BinaryReader reader) => reader.ReadInt32() == Format
+        ? new(new RowSum(reader.ReadInt64(), reader.ReadUInt64()), reader.ReadInt64())
+        : throw OtherMachine();
+
+    public static InvalidDataException OtherMachine() => MissingClassException.Of(
+        "no RaftTableMachine of this version has written it. The data is not damaged: start the previous release. To "
+        + "move a group to tables, copy its data into a new one");
+
+    public readonly void WriteTo(BinaryWriter writer)
+    {
+        writer.Write(Format);
+        writer.Write(Rows.Bytes);
+        writer.Write(Rows.Hash);
+        writer.Write(Position);
+    }
+}
+
+/// <summary>The value of a row in a user's table.</summary>
+/// <param name="Revision">
+/// The catalog's revision when it was written. It has exactly the properties of that one.
+/// </param>
+/// <param name="Key">The JSON of its key.</param>
+/// <param name="Json">The JSON of the row.</param>
+internal readonly record struct TableRow(long Revision, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Json)
+{
+    /// <summary>The beginning of its key, for messages.</summary>
+    public string KeyText => System.Text.Encoding.UTF8.GetString(Key.Span[..Math.Min(Key.Length, 100)]);
+
+    public static TableRow Of(Row row)
+    {
+        var from = new CompactReader(row.Value);
+        return new(from.Number(), from.Blob(), from.Blob());
+    }
+
+    public ReadOnlyMemory<byte> Write() =>
+        new CompactWriter(Key.Length + Json.Length + 8).Number(Revision).Blob(Key.Span).Blob(Json.Span).Written;
+}
+
+/// <summary>The first byte in the name of a row of <see cref="TableHead.Meta"/>.</summary>
+internal enum MetaKind : byte
+{
+    Catalog = 0,
+    Jobs = 1,
+
+    /// <summary>The rows and the bytes of the table whose id is the row's number.</summary>
+    Size = 2,
+
+    /// <summary>The time up to which all receipts are removed.</summary>
+    Expired = 3,
+
+    /// <summary>The time of day, and the number of unhandled failures.</summary>
+    Totals = 4,
+    Failure = 5,
+    Timer = 6,
+    Effect = 7,
+}
+
+/// <summary>The keys of <see cref="TableHead.Meta"/>.</summary>
+internal static class MetaRows
+{
+    public static Row Key(MetaKind kind, long number = 0, ReadOnlySpan<byte> rest = default) =>
+        Row.Key(TableHead.Meta, (byte[])[(byte)kind, .. rest], number);
+
+    public static MetaKind? KindOf(Row row) => row.Table == TableHead.Meta ? (MetaKind)row.Name.Span[0] : null;
+
+    /// <summary>The row with this key and a value.</summary>
+    public static Row With(this Row key, ReadOnlyMemory<byte> value) => new(key.Table, key.Name, key.Number, value);
+}

@@ -1,0 +1,194 @@
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The tables of one node. A leader turns each command into a <see cref="TableResult"/>, on top of the results that are
+/// in its log and not applied yet. Every node, the leader too, then applies those bytes without the user's code.
+/// </summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "Its machine closes the disk")]
+internal sealed class TableEngine : IRehearsal, ITables, IHashedState
+{
+    private const long ReceiptLookMs = 1000;
+
+    private readonly MachineCore _core;
+    private readonly TableRelease _release;
+    private readonly TableHandlers _handlers;
+    private readonly UnappliedResults _unapplied = new();
+    private volatile TableState _applied;
+    private long _receiptsSeenMs;
+
+    public TableEngine(MachineCore core, TableRelease release, TableSchema schema)
+    {
+        (_core, _release, Schema, _applied) = (core, release, schema, TableState.Empty(schema));
+        core.Handlers.Host = _handlers = new TableHandlers(core, release, () => _applied.Binding);
+        Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
+        StepsHash = 1 + (int)(FieldHash.Sum(schema.Steps, step => FieldHash.Empty.And($"{step}").Value) >> 34);
+    }
+
+    public TableSchema Schema { get; }
+
+    public DurableRows<TableHead> Disk { get; } = new();
+
+    /// <summary>The most rows that one step of a job passes.</summary>
+    public int RowsOfAChore { get; set; } = 256;
+
+    public MachineAbilities Abilities => new()
+    {
+        Hashed = this,
+        IsBuiltIn = true,
+        ChecksSnapshots = () => true,           // an image is checked against the sum of its rows
+        Rehearsal = this,
+        Tables = this,
+        Scrub = Disk.Scrub,
+        Shrink = () => Disk.Rows.File?.Shrink(),
+        Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
+    };
+
+    public ulong StateHash => Disk.Rows.Head.Rows.Hash;
+
+    public bool WritesResults => true;
+
+    public TableFit Fit => _applied.Binding.Fit;
+
+    public string? Mismatch => _applied.Binding.Mismatch;
+
+    public ReadOnlyMemory<byte> Declaration { get; }
+
+    public bool IsDeclared { get; set; }
+
+    public NodeId Node { private get; set; }
+
+    public int StepsHash { get; }
+
+    public RaftVersions Versions => TableReports.VersionsOf(_applied);
+
+    public IEnumerable<Symptom> Symptoms => TableReports.SymptomsOf(_applied);
+
+    public void Begin() => _unapplied.Clear();
+
+    public Rehearsed Rehearse(
+        CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null)
+    {
+        var (before, bug) = (_unapplied.Latest ?? _applied, default(Exception));
+        TableResult result;
+        if (isInLog)
+            result = TableResult.Read(command, before.Position);
+        else
+        {
+            lock (Disk.Rows.Gate)
+            {
+                var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows), before)
+                {
+                    MaxResultBytes = leader!.MaxCommandBytes,
+                    RowsOfAChore = RowsOfAChore,
+                };
+                (result, bug) = new ResultDraft(_core, _release, tables, context, leader).Of(command, Node);
+            }
+        }
+
+        _unapplied.Add(context, result.Rows, before.After(result.Rows, context.Index));
+        var failure = result.Failure;
+        return new(
+            isInLog ? command : result.Write(), result.Reply, failure?.Message, bug, failure?.IsTemporary == true);
+    }
+
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> payload)
+    {
+        var (result, store) = (TableResult.Read(payload, _applied.Position), Disk.Rows);
+        lock (store.Gate)
+        {
+            // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
+            foreach (var row in result.Rows)
+            {
+                var old = store.View.Find(row.Table, row.Name, row.Number);
+                if (!row.IsDeleted)
+                    store.Put(row, old);
+                else if (old is not null)
+                    store.Remove(old);
+            }
+
+            store.Head.Position = context.Index;
+            EffectId? ordered = result.Cause.Operator is null ? null : result.Cause.Effect;
+            Show(_applied.After(result.Rows, context.Index), ordered);
+        }
+
+        _unapplied.Applied(context);
+        return result.Failure is { } failure ? throw failure : result.Reply;
+    }
+
+    /// <summary>Replaces the rows, and reads what the node keeps of them in memory.</summary>
+    public void Load(Action<DurableRows<TableHead>> restore)
+    {
+        _unapplied.Clear();
+        restore(Disk);
+        lock (Disk.Rows.Gate)
+        {
+            var view = Disk.Rows.View;
+            Show(TableState.Empty(Schema).After([.. view.From(Row.Key(TableHead.Meta))], view.Head.Position), null);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        lock (Disk.Rows.Gate)
+            return _handlers.Answer(new TableTransaction(new(Disk.Rows.View), _applied), query);
+    }
+
+    public Func<(ReadOnlyMemory<byte> Result, long Position)>? QueryInBackground(ReadOnlyMemory<byte> query) =>
+        _core.Handlers.OfQuery(query) is { InBackground: true }
+            ? () => Read(tables => (_handlers.Answer(tables, query), tables.Before.Position))
+            : null;
+
+    public IReadOnlyList<TableSummary> Summarize() => Read(TableReports.Summarize);
+
+    public bool HasChore(long clockMs)
+    {
+        if (TableJob.Next(_applied.Jobs, clockMs) is not null)
+            return true;
+        if (Math.Abs(clockMs - _receiptsSeenMs) < ReceiptLookMs)
+            return false;
+        try
+        {
+            lock (Disk.Rows.Gate)
+            {
+                if (Receipts.Expired(new(Disk.Rows.View), clockMs - ReceiptLookMs).Any())
+                    return true;
+            }
+        }
+        catch (Exception broken) when (broken is IOException or InvalidDataException)
+        {
+            return true;                        // the chore meets the same error, and the node handles it there
+        }
+
+        _receiptsSeenMs = clockMs;
+        return false;
+    }
+
+    /// <summary>
+    /// Reads on any thread. The catalog and the jobs come from the view, which may be older than the node.
+    /// </summary>
+    private T Read<T>(Func<TableTransaction, T> read) => Disk.Rows.Read(view =>
+    {
+        var (rows, state) = (new RowTransaction(view), _applied);
+        if (state.Position != view.Head.Position)
+        {
+            var catalog = TableCatalog.Read(rows.Find(MetaRows.Key(MetaKind.Catalog))?.Value ?? default);
+            state = new(
+                catalog.Revision == state.Binding.Catalog.Revision ? state.Binding : new(catalog, Schema),
+                TableJob.ReadAll(rows.Find(MetaRows.Key(MetaKind.Jobs))?.Value ?? default), PendingWork.Empty,
+                view.Head.Position);
+        }
+
+        return read(new TableTransaction(rows, state) { IsInBackground = true });
+    });
+
+    private void Show(TableState next, EffectId? ordered)
+    {
+        if (next.Binding != _applied.Binding)
+            IsDeclared = next.Binding.Fit == TableFit.Fits;
+        _applied = next;
+        _core.Adopt(new MachineStep(_core.Initial.State, next.Work) { Ordered = ordered });
+    }
+}

@@ -1,0 +1,25 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>Only the node that runs a handler checks these, so a later version can raise them.</summary>
+internal static class TableLimits
+{
+    /// <summary>For a key, for the values of an index entry, and for the key of a receipt.</summary>
+    public const int KeyBytes = 1024;
+
+    public const int RowBytes = 256 << 10;
+
+    /// <summary>What a handler may read on the node's thread, which sends no heartbeat meanwhile.</summary>
+    public const int ReadRows = 10_000, ReadBytes = 64 << 20;
+
+    public const int Indexes = 256;
+}
+
+/// <summary>The failures that are no outcome of a command. They end no timer and no effect.</summary>
+internal static class TableFailure
+{
+    /// <summary>The same request can succeed later.</summary>
+    public static CommandFailedException NotNow(string reason) => new(reason) { IsTemporary = true };
+
+    /// <summary>The same request can succeed with another release.</summary>
+    public static CommandFailedException NeedsUpgrade(string reason) => new(reason) { IsTemporary = true, TooOld = [] };
+}

@@ -1,0 +1,42 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>What operators see of the tables.</summary>
+internal static class TableReports
+{
+    private const int MaxSymptoms = 8;
+
+    public static RaftVersions VersionsOf(TableState state)
+    {
+        var catalog = state.Binding.Declared;
+        return new(catalog.Version, state.Binding.Schema.Newest, catalog.CompleteVersion, [], [])
+        {
+            Fills = state.Jobs.Count(job => job.Kind == JobKind.Fill),
+        };
+    }
+
+    public static IEnumerable<Symptom> SymptomsOf(TableState state) => state.Jobs.Where(job => job.IsStuck)
+        .Take(MaxSymptoms)
+        .Select(job => (job.Kind == JobKind.Build
+            ? new Symptom(ProblemCode.IndexFailed, null, $"Rows violate the index {job.Subject}, so it is not in use.")
+            : new Symptom(ProblemCode.FillFailing, null, $"The {job} cannot continue.")) with
+        {
+            Detail = string.Join("; ", job.Problems),
+        });
+
+    public static IReadOnlyList<TableSummary> Summarize(TableTransaction tables) =>
+    [
+        .. from table in tables.Catalog.Tables
+           let size = tables.SizeOf(table)
+           let indexes = tables.Catalog.Indexes.Where(index => index.Table == table.Name).Select(index =>
+               tables.BuildOf(index) is { } build
+                   ? Show(index.Name, "building", build)
+                   : new(index.Name, "ready", null, []))
+           let work = tables.Jobs.Where(job => job.Id == table.Id).Select(job => Show($"{job}", "running", job))
+           select new TableSummary(table.Name, size.Rows, size.Bytes, [.. indexes], [.. work]),
+    ];
+
+    private static TableWork Show(string name, string state, TableJob job) =>
+        new(name, job.IsStuck ? "failed" : state, job.RowsDone, [.. job.Problems]);
+}

@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// What a node keeps in memory of the rows in <see cref="TableHead.Meta"/>. It changes only by reading such rows, on
+/// the leader as on any other node, and after a restore.
+/// </summary>
+/// <param name="Binding">The catalog, and how this release fits it.</param>
+/// <param name="Jobs">The background work.</param>
+/// <param name="Work">The timers, effects, failures and time of day.</param>
+/// <param name="Position">The position of the last result.</param>
+internal sealed record TableState(
+    CatalogBinding Binding, ImmutableArray<TableJob> Jobs, PendingWork Work, long Position)
+{
+    public static TableState Empty(TableSchema schema) =>
+        new(new(TableCatalog.Empty, schema), [], PendingWork.Empty, 0);
+
+    public TableState After(IReadOnlyList<Row> rows, long position)
+    {
+        var (binding, jobs) = (Binding, Jobs);
+        foreach (var row in rows)
+        {
+            if (MetaRows.KindOf(row) == MetaKind.Catalog)
+                binding = new(TableCatalog.Read(row.Value), binding.Schema);
+            else if (MetaRows.KindOf(row) == MetaKind.Jobs)
+                jobs = TableJob.ReadAll(row.Value);
+        }
+
+        return new(binding, jobs, PendingWorkRows.Read(Work, rows), position);
+    }
+}

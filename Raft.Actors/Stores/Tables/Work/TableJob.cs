@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The kinds of background work, the most urgent first. The numbers are stored.</summary>
+internal enum JobKind : byte
+{
+    Build = 0,
+    Fill = 1,
+    EraseValues = 2,
+    EraseTable = 3,
+    EraseIndex = 4,
+}
+
+/// <summary>
+/// Work that passes through many rows in small entries. It is replicated, so any leader continues it.
+/// </summary>
+/// <param name="Kind">The kind of work.</param>
+/// <param name="Id">The id of its index or table.</param>
+/// <param name="Subject">The name of that, or the path of the property to fill.</param>
+/// <param name="Version">The version of a fill.</param>
+internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Version = 0)
+{
+    /// <summary>The <see cref="RetryMs"/> of a build that has failed, and waits for an operator.</summary>
+    public const long Never = long.MaxValue;
+
+    /// <summary>The name of the last row that is done.</summary>
+    public ReadOnlyMemory<byte> Cursor { get; init; }
+
+    public long RowsDone { get; init; }
+
+    /// <summary>The rows that violate an index, or why the next row cannot be done.</summary>
+    public ImmutableArray<string> Problems { get; init; } = [];
+
+    /// <summary>The cluster's time of the next try after a failure, or 0.</summary>
+    public long RetryMs { get; init; }
+
+    public bool IsStuck => RetryMs != 0;
+
+    /// <summary>The job that takes the next step, or null. A fill may need the values of an earlier one.</summary>
+    public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs) => jobs.IsEmpty ? null : jobs
+        .Where(job => job.RetryMs <= clockMs
+            && (job.Kind != JobKind.Fill || ReferenceEquals(job, jobs.First(one => one.Kind == JobKind.Fill))))
+        .MinBy(job => job.Kind);
+
+    public static ImmutableArray<TableJob> ReadAll(ReadOnlyMemory<byte> bytes)
+    {
+        var all = new CompactReader(bytes);
+        return all.List((ref from) => new TableJob((JobKind)from.Byte(), from.Number(), from.Text(), (int)from.Number())
+        {
+            Cursor = from.Blob(),
+            RowsDone = from.Number(),
+            Problems = from.Texts(),
+            RetryMs = from.Number(),
+        });
+    }
+
+    public static ReadOnlyMemory<byte> WriteAll(ImmutableArray<TableJob> jobs) => new CompactWriter()
+        .List(jobs, (to, job) => to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version)
+            .Blob(job.Cursor.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)).Written;
+
+    public override string ToString() => Kind switch
+    {
+        JobKind.Build => $"build of {Subject}",
+        JobKind.Fill => $"fill of {Subject}",
+        JobKind.EraseValues => $"erasure of dropped values in {Subject}",
+        _ => $"erasure of {Subject}",
+    };
+}

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using System.Text;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>Carries out the library's own commands on the leader: those of nodes, and those of operators.</summary>
+internal sealed class TableRequests(TableRelease release, TableTransaction tables, long clockMs)
+{
+    private TableCatalog Catalog => tables.Catalog;
+
+    private TableSchema Schema => tables.Binding.Schema;
+
+    /// <summary>
+    /// Returns what the log calls the request. For a proposal of any other kind it returns null, and the catalog then
+    /// has the leader's release.
+    /// </summary>
+    /// <exception cref="CommandFailedException">The proposal is refused, and its changes must be dropped.</exception>
+    public string? Run(ReadOnlyMemory<byte> proposal)
+    {
+        var request = TableMessages.ReadRequest(proposal);
+        if (request is (TableRequestKind.Declare, var schema))
+            return Declare(schema);
+        tables.SetCatalog(tables.Binding.Declared);
+        tables.Binding.CheckFits();
+        switch (request)
+        {
+            case null:
+                return ActivationRequest.Read(proposal) is { } order ? Activate(order) : null;
+            case (TableRequestKind.Chore, _):
+                new TableChore(release, tables, clockMs).Run();
+                return "background work on the tables";
+            case (TableRequestKind.DropIndex, var name):
+                return DropIndex(IndexOf(name));
+            case (TableRequestKind.RebuildIndex, var name):
+                return RebuildIndex(IndexOf(name));
+            default:
+                throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka does not know this request");
+        }
+    }
+
+    private string Declare(ReadOnlyMemory<byte> bytes)
+    {
+        var schema = TableSchema.Read(bytes)
+            ?? throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka cannot read this declaration");
+        var (next, mismatch) = CatalogMerge.Of(Catalog, schema);
+        if (mismatch is not null)
+            throw new CommandFailedException($"this release would misread the tables: {mismatch}");
+        tables.SetCatalog(next);
+        return "a release declares its tables";
+    }
+
+    private TableIndex IndexOf(ReadOnlyMemory<byte> bytes)
+    {
+        var name = Encoding.UTF8.GetString(bytes.Span);
+        return Catalog.Indexes.FirstOrDefault(index => index.Name == name)
+            ?? throw new CommandFailedException($"there is no index {name}");
+    }
+
+    private string DropIndex(TableIndex index)
+    {
+        if (Schema.Indexes.Any(own => own.Name == index.Name))
+            throw new CommandFailedException($"the running release declares {index.Name}. Deploy one without it first");
+        tables.SetCatalog(Catalog.Next(Catalog.Root, Catalog.Indexes.Remove(index)));
+        return $"the index {index.Name} is dropped";
+    }
+
+    private string RebuildIndex(TableIndex index)
+    {
+        if (tables.BuildOf(index) is not { IsStuck: true })
+            throw new CommandFailedException($"the build of {index.Name} has not failed");
+        tables.SetCatalog(Catalog.Next(Catalog.Root, Catalog.Indexes.Replace(index, index with { Id = 0 })));
+        return $"the index {index.Name} is built again";
+    }
+
+    private string Activate(ActivationRequest order)
+    {
+        if (order.Version > Schema.Newest)
+            throw TableFailure.NeedsUpgrade($"the leader's release has no drop or fill of version {order.Version}");
+        ImmutableArray<TableStep> steps =
+            [.. Schema.Steps.Where(step => step.Version > Catalog.Version && step.Version <= order.Version)];
+        RefusePendingMessages(steps);
+        if (order.IsRehearsal || steps.IsEmpty)
+            return $"version {order.Version} is checked";
+
+        tables.SetCatalog(Catalog.Activate(order.Version, steps));
+        var fills = from step in steps
+                    where step.Kind == StepKind.Fill
+                    let table = tables.Binding[release.Fills[(step.Version, step.Path)].Table.Name]
+                    select new TableJob(JobKind.Fill, table.Stored.Id, step.Path, step.Version);
+        var erasures = Catalog.Tables.Where(table => table.Revision == Catalog.Revision)
+            .Select(table => new TableJob(JobKind.EraseValues, table.Id, table.Name));
+        tables.SetJobs([.. tables.Jobs, .. fills, .. erasures]);
+        TableChore.NoteCompleteVersion(tables);
+        return $"version {order.Version} is activated";
+    }
+
+    /// <summary>No release could ever run a timer or an effect whose type is dropped.</summary>
+    private void RefusePendingMessages(ImmutableArray<TableStep> steps)
+    {
+        var (work, dropped) = (tables.Before.Work, steps.Select(step => step.Path).ToHashSet());
+        if (!Catalog.Root.Parts.Any(part => dropped.Contains(part.Name) && TableSchema.GroupOf(part).Length > 0))
+            return;
+        var pending = work.Timers.Concat(work.UtcTimers)
+            .Select(timer => TableSchema.NameOf(MessageKind.Command, TypedBytes.NameIn(timer.Command)!))
+            .Concat(work.Effects.Select(effect => TableSchema.NameOf(MessageKind.Effect, effect.Kind)));
+        if (pending.FirstOrDefault(dropped.Contains) is { } name)
+            throw new CommandFailedException($"'{name}' cannot be dropped while timers or effects of it are pending");
+    }
+}

@@ -1,0 +1,73 @@
+using System.CommandLine;
+using Raft.AspNetCore;
+using Raft.Host.Configuration;
+using Raft.Host.Output;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft tables</c>: the tables of a state machine, with their indexes and background work.</summary>
+internal sealed class TablesVerb : ClientVerb
+{
+    private readonly Option<string> _drop = new("--drop-index")
+    {
+        Description = "Drop an index that the running release does not declare",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string> _rebuild = new("--rebuild-index")
+    {
+        Description = "Build an index again whose build has failed",
+        HelpName = "NAME",
+    };
+
+    public TablesVerb()
+        : base(
+            "tables",
+            "List the tables of an application's RaftTableMachine, and the progress of their indexes and fills.",
+            "raft tables --nodes https://shop/raft --group orders",
+            "raft tables --nodes https://shop/raft --group orders --drop-index orders:Due")
+    {
+        Add(_drop);
+        Add(_rebuild);
+    }
+
+    protected override bool IsForAnyGroup => true;
+
+    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    {
+        var (drop, rebuild) = (line.GetValue(_drop), line.GetValue(_rebuild));
+        if (drop is not null && rebuild is not null)
+            throw new UsageException("give either --drop-index or --rebuild-index");
+        using var cluster = MachineGroup(line);
+        if ((drop ?? rebuild) is not { } index)
+        {
+            var listed = await cluster.Get("/v1/tables", cancel);
+            return Report(line, listed, output => Print(listed.Read(MachineJson.Bodies.TablesBody), output));
+        }
+
+        var path = $"/v1/indexes/{Uri.EscapeDataString(index)}";
+        var done = drop is null
+            ? await cluster.Write(HttpMethod.Post, $"{path}/rebuild", null, null, cancel)
+            : await cluster.Write(HttpMethod.Delete, path, null, null, cancel);
+        return Report(line, done, output =>
+            output.WriteLine($"{index} is {(drop is null ? "being built" : "dropped")}"));
+    }
+
+    private static void Print(TablesBody listed, TextWriter output)
+    {
+        if (listed.Items.Count == 0)
+            output.WriteLine("no tables");
+        foreach (var table in listed.Items)
+        {
+            output.WriteLine(TerminalText.Plain($"{table.Name}: {table.Rows} rows, {table.Bytes} bytes"));
+            foreach (var work in table.Indexes.Select(one => one with { Name = $"index {one.Name}" })
+                .Concat(table.Work))
+            {
+                var progress = work.RowsDone is { } rows ? $", {rows} rows done" : "";
+                output.WriteLine($"  {TerminalText.Plain($"{work.Name}  {work.State}{progress}")}");
+                foreach (var problem in work.Problems)
+                    output.WriteLine($"    {TerminalText.Plain(problem)}");
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Stores.Tables;
+
+namespace Raft.Specs.InProcess.Groups;
+
+/// <summary>Causes the problems of tables.</summary>
+internal static class TableFaults
+{
+    public static Fault Rename(Ward ward)
+    {
+        var users = new UserTables(ward);
+        users.Deploy(UserTables.Misnamed, ward.Follower);
+        return new(ward.Follower, ward.Follower, _ => users.Deploy(UserTables.First, ward.Follower));
+    }
+
+    public static Fault Duplicate(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1);
+        users.Send(new UserTables.Put(1, "same"));
+        users.Send(new UserTables.Put(2, "same"));
+        users.Deploy(UserTables.Indexed, ward.Leader);
+        return new(ward.Leader, null, _ =>
+        {
+            users.Send(new UserTables.Put(2, "other"));
+            var rebuild = TableMessages.Request(TableRequestKind.RebuildIndex, "users:Email:unique"u8);
+            ward.Cluster.Wait(ward.Leader.Group().Client.Execute(rebuild, Ward.Limit));
+        });
+    }
+
+    public static Fault BreakFill(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1);
+        users.Send(new UserTables.Put(1, "no domain"));
+        users.Deploy(UserTables.Filling, ward.Leader);
+        users.Call(client => client.Activate(2));
+        return new(ward.Leader, null, _ => users.Send(new UserTables.Put(1, "ana@example.org")));
+    }
+}
