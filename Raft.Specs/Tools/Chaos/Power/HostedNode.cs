@@ -120,8 +120,9 @@ internal sealed record Change(string Key, string? Value) : IRaftCommand<int>
 internal sealed record ReadAll : IRaftQuery<RaftMap<string, string>>;
 
 /// <summary>Groups of a <see cref="RaftMachine{TState}"/>, which share their files.</summary>
-internal sealed class MachineNode(NodePlace place, int groups) : HostedNode(
-    place, (akka, section) => NamesOf(groups).ForEach(name => akka.WithRaftGroup<MapMachine>(name, section)))
+internal sealed class MachineNode<TMachine>(NodePlace place, int groups) : HostedNode(
+    place, (akka, section) => NamesOf(groups).ForEach(name => akka.WithRaftGroup<TMachine>(name, section)))
+    where TMachine : RaftMachine
 {
     protected override IEnumerable<string> Groups => NamesOf(groups);
 
@@ -133,8 +134,8 @@ internal sealed class MachineNode(NodePlace place, int groups) : HostedNode(
 
     private static List<string> NamesOf(int count) => [.. Enumerable.Range(1, count).Select(n => $"map{n}")];
 
-    private IRaftClient<MapMachine> ClientOf(string group) =>
-        RaftGroups.Get(System).Find(group)!.Client.For<MapMachine>(Patience);
+    private IRaftClient<TMachine> ClientOf(string group) =>
+        RaftGroups.Get(System).Find(group)!.Client.For<TMachine>(Patience);
 }
 
 internal sealed class MapMachine : RaftMachine<RaftMap<string, string>>
@@ -145,6 +146,27 @@ internal sealed class MapMachine : RaftMachine<RaftMap<string, string>>
         Command((Change change) => (State = change.On(State)).Count);
         Query((ReadAll _) => State);
     }
+}
+
+/// <summary>It reads through an index, so that a lost entry shows as a lost write.</summary>
+internal sealed class TextTable : RaftTableMachine
+{
+    public TextTable()
+    {
+        var texts = Table<string, Text>("texts");
+        Command((Change change) =>
+        {
+            if (change.Value is null)
+                texts.Remove(change.Key);
+            else
+                texts.Set(change.Key, new(change.Value, change.Value.Length));
+            return (int)texts.Count;
+        });
+        Query((ReadAll _) => new RaftMap<string, string>(
+            texts.Seek(text => text.Length).Select(item => KeyValuePair.Create(item.Key, item.Value.Value))));
+    }
+
+    internal sealed record Text(string Value, [RaftIndex] int Length);
 }
 
 /// <summary>Persistent actors on the replicated journal. Each request starts one, so it reads the journal.</summary>

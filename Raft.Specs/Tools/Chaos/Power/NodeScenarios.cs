@@ -29,6 +29,8 @@ internal static class NodeScenarios
         Loaded("machine", bench => Machine(bench, 1, groups: 1), 150, Mixed),
         Loaded("machine-3", bench => Machine(bench, 3, groups: 1), 120, Mixed),
         Loaded("groups", bench => Machine(bench, 1, groups: 3), 240, 0, 200, 50_000),
+        Loaded("tables", bench => Tables(bench, 1), 150, Mixed),
+        Loaded("tables-3", bench => Tables(bench, 3), 120, Mixed),
         Loaded("journal", bench => Journal(bench, 1), 120, 0, 200, 8000),
         Loaded("journal-3", bench => Journal(bench, 3), 90, 0, 200, 8000),
         new("install-3", Install), new("repair", RepairRecords), new("repair-3", RepairState),
@@ -44,7 +46,10 @@ internal static class NodeScenarios
         bench.Cluster(nodes, place => new StoreNode(place), settings);
 
     private static PoweredCluster Machine(Bench bench, int nodes, int groups) =>
-        bench.Cluster(nodes, place => new MachineNode(place, groups), Snapshots);
+        bench.Cluster(nodes, place => new MachineNode<MapMachine>(place, groups), Snapshots);
+
+    private static PoweredCluster Tables(Bench bench, int nodes) =>
+        bench.Cluster(nodes, place => new MachineNode<TextTable>(place, groups: 1), Snapshots);
 
     private static PoweredCluster Journal(Bench bench, int nodes) =>
         bench.Cluster(nodes, place => new JournalNode(place), Snapshots);

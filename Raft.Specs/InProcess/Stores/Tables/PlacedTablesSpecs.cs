@@ -1,0 +1,111 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Groups.Shards.Placement;
+using Raft.Testing;
+
+namespace Raft.Specs.InProcess.Stores.Tables;
+
+/// <summary>A placed set of tables on real hosts, with its commands for operators.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class PlacedTablesSpecs
+{
+    private const int Preloaded = 6000, Batch = 2000;
+
+    [Fact]
+    public async Task A_set_grows_from_three_hosts_to_five_during_an_index_build_and_loses_no_write()
+    {
+        var release = new Release();
+        await using var set = new PlacedHosts(size: 5, shards: 2)
+        {
+            Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
+            OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
+                "bank", 2, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
+        };
+        await set.Found(0, 1, 2);
+        var count = 0;
+        while (count < Preloaded)
+            await Write(0, Batch);
+
+        release.HasIndex = true;
+        await set.Start(3, 4);
+        var settled = set.Settled();
+        for (var round = 0; round < 20 || !settled.IsCompleted; round++)
+        {
+            release.Pace(round is >= 5 and < 15 ? 1 : 0);
+            await Write(round % 5, 1);
+        }
+
+        await settled;
+
+        Assert.Contains("parcels:Weight  building", (await set.Online(0, "tables", "--group", "bank-1")).Output);
+        Assert.All(set.Running, host => Assert.NotEqual(0, set.SetOf(host).Latest!.View.Shards
+            .Count(shard => shard.Members.IsVoter(new($"n{host}")))));
+        release.Pace(256);
+        await set.Online(0, "backup", set.Backup);
+        RaftCatalog.Verify(set.Backup, () => new Parcels(release));
+        foreach (var (shard, depot) in set.Accounts.Index())
+        {
+            await Wait.For(
+                "the index is built", () => set.Raft("tables", "--group", $"bank-{shard + 1}"),
+                listed => listed.Output.Contains("ready", StringComparison.Ordinal));
+            Assert.Equal(count, await ClientOf(set.HostsOf(shard).Max()).Read(new Weigh(depot)));
+        }
+
+        var rebuild = await set.Online(1, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Weight");
+        Assert.Contains("has not failed", rebuild.Error);
+        Assert.Contains(
+            "no index", (await set.Online(1, "tables", "--group", "bank-1", "--drop-index", "a:B,C")).Error);
+
+        IRaftClient<Parcels> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Parcels>>();
+
+        async Task Write(int host, int rows)
+        {
+            await Task.WhenAll(set.Accounts.Select(depot => ClientOf(host).Send(new Add(depot, count, rows))));
+            count += rows;
+        }
+    }
+
+    [RaftType("add")]
+    private sealed record Add(string Depot, [RaftOnce] int First, int Rows) : IRaftCommand;
+
+    [RaftType("weigh")]
+    private sealed record Weigh(string Depot) : IRaftQuery<int>;
+
+    private sealed record Parcel(int Weight);
+
+    private sealed record IndexedParcel([RaftIndex] int Weight);
+
+    /// <summary>The spec sets the pace of its builds, so that they outlast the growth on any machine.</summary>
+    private sealed class Release
+    {
+        public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
+
+        public bool HasIndex { get; set; }
+
+        public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
+    }
+
+    private sealed class Parcels : RaftTableMachine
+    {
+        public Parcels(Release release)
+        {
+            if (release.HasIndex)
+                Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
+            else
+                Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
+            Engine.RowsOfAChore = 0;
+            release.Engines.Add(Engine);
+        }
+
+        private void Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)
+            where TRow : notnull
+        {
+            // Later keys are lower, so new rows arrive behind the build.
+            var parcels = Table<int, TRow>("parcels");
+            Command((Add add) =>
+                Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
+            Query((Weigh _) => count(parcels), inBackground: true);
+        }
+    }
+}
