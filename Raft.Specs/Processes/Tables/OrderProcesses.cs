@@ -30,7 +30,10 @@ internal sealed class OrderProcesses : IAsyncDisposable
     {
         foreach (var node in All)
             await Start(node, release);
-        await Operate("bootstrap");
+
+        // A refused request can be repeated, but one that has timed out after founding cannot.
+        await Task.WhenAll(All.Select(node => Reports(node, "")));
+        await Operate("bootstrap", "--timeout", "4m");
         await Post("register", new { id = "ana", email = "ana@example.org" });
     }
 
@@ -98,9 +101,10 @@ internal sealed class OrderProcesses : IAsyncDisposable
     public Task<CliRun> Operate(params string[] arguments) => Wait.For(
         $"raft {arguments[0]} succeeds",
         () => CliRun.RunPatiently(
-            [.. arguments, "--nodes", $"{UrlOf(0)}/raft", .. arguments is ["bootstrap"]
-                ? []
-                : (string[])["--group", "orders"]]),
+        [
+            .. arguments, "--nodes", $"{UrlOf(0)}/raft",
+            .. arguments[0] == "bootstrap" ? [] : (string[])["--group", "orders"],
+        ]),
         result => result.Code == 0);
 
     /// <summary>Waits until the readiness check of a node has a text.</summary>

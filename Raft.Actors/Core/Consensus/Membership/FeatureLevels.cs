@@ -164,7 +164,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
             .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && !IsUnstarted(member)
                 && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))
                 && (HasAnswered(member) || missing.Machine != FeatureLevel.Tables)),
-            .. missing.Machine is > 0 and not FeatureLevel.Tables ? HostsBehind(missing) : [],
+            .. missing.Machine != FeatureLevel.Tables && missing.Machine > 0 ? HostsBehind(missing) : [],
         ];
     }
 

@@ -1,4 +1,3 @@
-using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Client;
