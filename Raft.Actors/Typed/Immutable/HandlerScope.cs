@@ -25,8 +25,8 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
     public HandlerScope(MachineCore machine, object state, PendingWork work, CommandContext? context) =>
         (_machine, State, PendingWork, _context, Current) = (machine, state, work, context, this);
 
-    /// <summary>Whether this thread runs the handler of a command.</summary>
-    public static bool IsInCommand => Current is HandlerScope { _context: not null };
+    /// <summary>Whether this thread runs the handler of a query.</summary>
+    public static bool IsInQuery => Current is HandlerScope { _context: null };
 
     public object State { get; set; }
 

@@ -44,6 +44,7 @@ public sealed class PageTokenSpecs
     [InlineData("", "team")]
     public void A_token_fits_no_other_prefix_but_one_that_names_none_stays_valid(string own, string other)
     {
+        using var query = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, null);
         var names = Teams.Seek();
         var token = names.StartingWith(own).Page(1).Next;
 
@@ -56,6 +57,7 @@ public sealed class PageTokenSpecs
     public void A_command_gets_the_token_that_it_always_got()
     {
         var plain = Teams.Seek().Page(1).Next;
+        Assert.Equal(plain, Teams.Seek().StartingWith("team").Page(1).Next);       // as in a TypedMachine
 
         using var command = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, default(CommandContext));
 

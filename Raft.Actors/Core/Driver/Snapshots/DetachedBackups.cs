@@ -12,19 +12,16 @@ internal sealed class DetachedBackups(
 {
     private const int MostCallers = 64;
 
-    private const string NeedsSnapshot = "the backup of a state on disk needs a snapshot, which would make the changed "
-        + "past final. Roll back, or accept the change with raft snapshot";
-
     private List<ICaller> _callers = [];
 
     public bool AreWaiting => _callers.Count > 0;
 
     /// <summary>
-    /// Whether a backup must be one of these. A state on disk may be unable to give one, so there only the node's own
-    /// alarm counts.
+    /// Whether a backup must be one of these. A state on disk gives its image only through a snapshot, and a backup
+    /// must not be refused.
     /// </summary>
     public bool AreNeeded => node.Applier.AppliedIndex > kept.Index && !kept.IsEmpty
-        && (node.Machine is IDurableStateMachine ? node.Replay.CanRollBack : node.Comparison.IsPastSuspect);
+        && node.Machine is not IDurableStateMachine && node.Comparison.IsPastSuspect;
 
     public void Add(ICaller caller)
     {
@@ -39,12 +36,11 @@ internal sealed class DetachedBackups(
     {
         (var callers, _callers) = (_callers, []);
         var record = kept.Describe(SnapshotWriter.HeaderOf(node), [], numbers.Next()).Snapshot;
-        var (image, opened) = (Capture(), new List<Stream>());
+        var (image, opened) = (node.Applier.Capture(), new List<Stream>());
         thread.Background(
             () =>
             {
-                var (length, checksum, small) = ImageCheck.Write(
-                    images, record, image ?? throw new NotSupportedException(NeedsSnapshot), node.Machine);
+                var (length, checksum, small) = ImageCheck.Write(images, record, image, node.Machine);
                 var header = record.Snapshot with { SizeBytes = length, Checksum = checksum };
                 record = record with { Snapshot = header, Image = small };
                 callers.ForEach(_ => opened.Add(images.Open(record)));
@@ -64,17 +60,5 @@ internal sealed class DetachedBackups(
             opened.ForEach(image => image.Dispose());
         foreach (var (at, caller) in callers.Index())
             caller.Answer(refusal is null ? new BackupTaken(record, opened[at]) : new NoAnswer(refusal));
-    }
-
-    private IMachineImage? Capture()
-    {
-        try
-        {
-            return kept.Latest?.ChangesSince is null ? node.Applier.Capture() : null;
-        }
-        catch (Exception) when (node.Machine is IDurableStateMachine)
-        {
-            return null;                        // such a machine need not implement Capture
-        }
     }
 }

@@ -53,8 +53,8 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
         return reader.Complete ? (TPosition)position! : throw new InvalidPageTokenException();
     }
 
-    /// <summary>Null in a command, which must keep the results that it had in earlier versions.</summary>
-    private static byte[]? MarkOf(int? prefixLength) => HandlerScope.IsInCommand ? null
+    /// <summary>Null outside a query: a command of any kind of machine must keep its earlier results.</summary>
+    private static byte[]? MarkOf(int? prefixLength) => !HandlerScope.IsInQuery ? null
         : [.. $"{prefixLength:b}".Select(digit => (byte)(digit == '0' ? ' ' : '\t'))];
 
     private static ReadOnlyMemory<byte> Checked(ReadOnlyMemory<byte> json, byte[]? mark)
