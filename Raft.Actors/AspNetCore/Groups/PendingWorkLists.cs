@@ -44,14 +44,15 @@ internal static class PendingWorkLists
     /// <summary>Why an order of <see cref="OrderOne"/> has not succeeded.</summary>
     public static ProblemBody ProblemOf(
         string name, EffectRequestOutcome outcome, CommandAnswer answer) => outcome switch
-    {
-        EffectRequestOutcome.NoEffect => new(
-            "Not found", StatusCodes.Status404NotFound,
-            $"There is no effect '{name}'. It may have succeeded meanwhile."),
-        EffectRequestOutcome.Running => Problems.BodyOf(
-            new CommandAnswer.Refused($"An attempt of {name} is running. Retry it when that has failed.")),
-        _ => Problems.BodyOf(answer is CommandAnswer.Failed failed ? new CommandAnswer.Refused(failed.Reason) : answer),
-    };
+        {
+            EffectRequestOutcome.NoEffect => new(
+                "Not found", StatusCodes.Status404NotFound,
+                $"There is no effect '{name}'. It may have succeeded meanwhile."),
+            EffectRequestOutcome.Running => Problems.BodyOf(
+                new CommandAnswer.Refused($"An attempt of {name} is running. Retry it when that has failed.")),
+            _ => Problems.BodyOf(
+                answer is CommandAnswer.Failed failed ? new CommandAnswer.Refused(failed.Reason) : answer),
+        };
 
     /// <summary>Orders one effect, and returns the result of the order's entry.</summary>
     /// <param name="site">The request.</param>

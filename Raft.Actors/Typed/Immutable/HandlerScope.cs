@@ -26,7 +26,9 @@ internal sealed class HandlerScope : CommandInputs, IDisposable
         (_machine, State, PendingWork, _context, Current) = (machine, state, work, context, this);
 
     /// <summary>Whether this thread runs the handler of a query.</summary>
-    public static bool IsInQuery => Current is HandlerScope { _context: null };
+    public static bool IsInQuery => Current is HandlerScope { IsQuery: true };
+
+    public bool IsQuery { get; init; }
 
     public object State { get; set; }
 

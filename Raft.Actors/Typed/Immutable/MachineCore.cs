@@ -113,7 +113,7 @@ internal sealed class MachineCore(Handlers handlers, object initial) : IRehearsa
             return Attempts?.Answer(query) ?? TypedBytes.Refusal("this node runs no effects");
         if (handlers.OfQuery(query) is not { } handler)
             return TypedBytes.Refusal($"the state machine has no handler for the query '{TypedBytes.NameIn(query)}'");
-        using var scope = new HandlerScope(this, step.State, step.PendingWork, null);
+        using var scope = new HandlerScope(this, step.State, step.PendingWork, null) { IsQuery = true };
         var read = handlers.Bytes.Read(query, handler.Type);
         return read.Value is { } known
             ? handlers.Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer)

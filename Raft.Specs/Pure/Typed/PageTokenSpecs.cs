@@ -44,7 +44,7 @@ public sealed class PageTokenSpecs
     [InlineData("", "team")]
     public void A_token_fits_no_other_prefix_but_one_that_names_none_stays_valid(string own, string other)
     {
-        using var query = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, null);
+        using var query = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, null) { IsQuery = true };
         var names = Teams.Seek();
         var token = names.StartingWith(own).Page(1).Next;
 

@@ -157,8 +157,9 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
             // The state was just replaced by a snapshot. If that is from before the divergence, the node stays
             // outvoted, because it will replay the local entries that may have caused the difference.
             _restores = node.Applier.Hashes.Restores;
-            Adopt(node.Applier.AppliedIndex >= StateTrust.OutvotedAt ? StateTrust.Copy : StateTrust with { IsCopy =
-                true });
+            Adopt(node.Applier.AppliedIndex >= StateTrust.OutvotedAt
+                ? StateTrust.Copy
+                : StateTrust with { IsCopy = true });
         }
 
         _sampler?.TurnEnded();

@@ -96,10 +96,10 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
         },
         [typeof(ReplicaRequest)] = s =>
             new ReplicaRequest(s.Text(), s.Text(), s.Node(), s.OneOf<ShardStep>(), s.Number())
-        {
-            Members = s.Configuration(),
-            BackupLevel = s.Random.Next(),
-        },
+            {
+                Members = s.Configuration(),
+                BackupLevel = s.Random.Next(),
+            },
         [typeof(ShardReport)] = s => new ShardReport(s.Text(), s.Configuration(), s.Number(), s.Text())
         {
             Hosts = s.Configuration(),

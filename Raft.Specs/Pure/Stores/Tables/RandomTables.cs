@@ -179,9 +179,11 @@ internal sealed class RandomTables(int seed)
 
             done.Add(model => model with { Rows = model.Rows.SetItem(key, Over(model.Rows.GetValueOrDefault(key))) });
 
-            ModelRow Over(ModelRow? old) =>
-                (own.Extra is null ? own with { Extra = old?.Extra, Code = old?.Code } : own)
-                with { Rate = own.Rate ?? old?.Rate };
+            ModelRow Over(ModelRow? old)
+            {
+                var row = own.Extra is null ? own with { Extra = old?.Extra, Code = old?.Code } : own;
+                return row with { Rate = own.Rate ?? old?.Rate };
+            }
         }
 
         private void Expect(
@@ -190,7 +192,7 @@ internal sealed class RandomTables(int seed)
         {
             var seen = found.Select(item => new RaftItem<int, ModelRow>(item.Key, _read(item.Value))).ToList();
             Check(done, "a read",
-               model =>  select(model.Rows.Seek()).ToList() is var stored && stored.Count == seen.Count
+               model => select(model.Rows.Seek()).ToList() is var stored && stored.Count == seen.Count
                 && seen.Zip(stored)
                     .All(two => two.First.Key == two.Second.Key && _all.Matches(two.First.Value, two.Second.Value)));
         }

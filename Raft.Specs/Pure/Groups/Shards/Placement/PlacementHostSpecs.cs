@@ -38,8 +38,10 @@ public sealed class PlacementHostSpecs
         ledger.Apply(new NodeBootstrapped("c", Id('a'), 1, MembersOf("a")));
         var other = new HostEntry(Id('d'), "d:1");
         var levels =
-            new FeatureLevels(Id('a'), ledger, level) { Location = () =>
-                ShardLocation.Unknown with { Hosts = [other] } };
+            new FeatureLevels(Id('a'), ledger, level)
+            {
+                Location = () => ShardLocation.Unknown with { Hosts = [other] },
+            };
         Assert.Equal([other.Node], levels.Behind(level));
 
         other = other with { Levels = level };
