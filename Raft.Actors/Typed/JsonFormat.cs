@@ -183,10 +183,10 @@ internal sealed class JsonFormat
     }
 
     /// <summary>Writes a row or a key. Unlike a message, a subclass has its name within the JSON.</summary>
-    public byte[] WriteValue(object value, Type declared)
+    public byte[] WriteValue(object value, Type declared, bool refusesNull = true)
     {
         var json = new ArrayBufferWriter<byte>();
-        _refusesNull = true;
+        _refusesNull = refusesNull;
         try
         {
             using var writer = new Utf8JsonWriter(json, _writing);

@@ -81,25 +81,27 @@ public abstract class RaftTableMachine : RaftMachine, IObjectMachine, IDurableSt
         _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
 
     /// <summary>
-    /// Computes a property for each row in which it still has its first default. The work begins when you activate a
-    /// version, and runs in the background. From then on earlier releases are refused, because their new rows would
-    /// lack the value.
+    /// Computes a property for each row. The work begins when you activate a version, and runs in the background. From
+    /// then on earlier releases are refused, because their new rows would lack the value.
     /// </summary>
     /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
     /// <param name="table">The table.</param>
     /// <param name="property">Names a property of the row that has a default, usually null.</param>
     /// <param name="value">Gets the key and the row, and returns the value. It can read tables.</param>
+    /// <param name="overwrite">
+    /// Whether to replace the value that a row has. Otherwise the fill stops at a row for which it computes another.
+    /// </param>
     /// <exception cref="InvalidOperationException">The expression names no such property.</exception>
     protected void Fill<TKey, TRow, TValue>(
         int version, RaftTable<TKey, TRow> table, Expression<Func<TRow, TValue>> property,
-        Func<TKey, TRow, TValue> value)
+        Func<TKey, TRow, TValue> value, bool overwrite = false)
         where TKey : notnull
         where TRow : notnull
     {
         ArgumentNullException.ThrowIfNull(table);
         ArgumentNullException.ThrowIfNull(property);
         ArgumentNullException.ThrowIfNull(value);
-        _release.AddFill(version, table.Access, property, (key, row) => value((TKey)key, (TRow)row));
+        _release.AddFill(version, table.Access, property, (key, row) => value((TKey)key, (TRow)row), overwrite);
     }
 
     int IStateMachine.LevelOf(ReadOnlyMemory<byte> command) => 0;

@@ -67,7 +67,7 @@ internal sealed class Handlers
             || IsMutableCollection(field.FieldType)) is { } own)
             throw new InvalidOperationException(
                 $"{machine.Name}.{StorableTypes.MemberOf(own).Name} can change, and a restart would lose it. Move it "
-                + "into the state, or make it readonly and immutable");
+                + "into the state or a table, or make it readonly and immutable");
     }
 
     public static void CheckIsNotAsync(Delegate handler, Type command)

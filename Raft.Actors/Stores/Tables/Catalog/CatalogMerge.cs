@@ -12,7 +12,7 @@ internal sealed class CatalogMerge
 
     private readonly TableCatalog _catalog;
     private readonly TableSchema _schema;
-    private readonly List<string> _problems = [], _unexplained = [];
+    private readonly List<string> _problems = [], _unexplained = [], _added = [];
     private readonly HashSet<string> _keys, _lacking = [];
     private readonly List<TableStep> _drops;
 
@@ -71,6 +71,10 @@ internal sealed class CatalogMerge
             _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
         foreach (var index in added.Where(index => index.IsUnique))
             CheckUnique(index, root.Find(index.Table)!);
+        foreach (var index in _catalog.Indexes.Where(index => index.IsUnique))
+            CheckStillWritten(index, root.Find(index.Table)!);
+        if (_problems.Count == 0)
+            _unexplained.ForEach(CheckLeftOver);
         if (_catalog.Indexes.Length + added.Count > TableLimits.Indexes)
             _problems.Add($"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.");
 
@@ -94,11 +98,40 @@ internal sealed class CatalogMerge
         }
     }
 
+    private void CheckStillWritten(TableIndex index, Shape table)
+    {
+        var own = _schema.Root.Find(index.Table);
+        var lacking = index.Columns.Where(name => own is not null && TableCatalog.ColumnOf(own, name) is null).ToList();
+        if (lacking.Count > 0
+            && lacking.TrueForAll(name => TableCatalog.ColumnOf(table, name)?.Default is not (null or "null")))
+            _problems.Add(
+                $"This release lacks {lacking[0]}, so its rows would collide in the index {index.Name}. First deploy "
+                + "the property without [RaftIndex], and drop the index with raft tables --drop-index.");
+    }
+
+    /// <summary>A lacking name may have moved, or be inherited and dropped in only one subclass.</summary>
+    private void CheckLeftOver(string path)
+    {
+        if (_added.Find(other => EndsOf(other) == EndsOf(path)) is { } moved)
+            _problems.Add(
+                $"'{path}' is stored, and this release lacks it and adds '{moved}'. Values do not move: keep both, and "
+                + $"fill the new one. If the two are unrelated, write Unrelated(\"{path}\") in the constructor.");
+        else if (_drops.Find(step => EndsOf(step.Path) == EndsOf(path)) is { } drop)
+            _problems.Add(
+                $"'{path}' would keep its values after {drop}. Write {drop with { Path = path }}, or "
+                + $"Unrelated(\"{path}\") to keep them.");
+
+        // The table or message, and the property.
+        static (string, string) EndsOf(string path) => (path.Split('.', '(')[0], path[(path.LastIndexOf('.') + 1)..]);
+    }
+
     private Shape Merge(Shape stored, Shape own, string path, bool isKey)
     {
         isKey |= _keys.Contains(path);
         if (!stored.HasTypeOf(own))
             return Refuse(stored, path, $"is stored as {stored}, and this release has {own}. {Instead(isKey)}");
+        if (IsAbstract(own) && !IsAbstract(stored))
+            return Refuse(stored, path, $"is stored without a subclass, so it cannot be abstract. {Instead(isKey)}");
         if (MovedElement(stored, own) is { } moved)
             return Refuse(stored, path, $"is a tuple, which is stored by position. Move {moved} back.");
         if (isKey && stored.Kind == ShapeKind.Record && NamesOf(stored) != NamesOf(own))
@@ -112,6 +145,9 @@ internal sealed class CatalogMerge
             ? stored.Parts.Select((part, at) =>
                 Merge(part, own.Parts[at], path, at == 0 && stored.Type is Shape.Map or Shape.Set))
             : MergeNamed(stored, own, path, isKey));
+
+        static bool IsAbstract(Shape record) =>
+            !record.Parts.IsEmpty && record.Parts.All(part => part.Kind == ShapeKind.Subclass);
 
         static string NamesOf(Shape record) => string.Join(", ", record.Parts.Select(part => part.Name));
 
@@ -134,6 +170,7 @@ internal sealed class CatalogMerge
                 "is new and has no constant default, so stored data has no value for it. Give it one, such as = null. "
                 + $"To compute it for stored rows, also write Fill({_catalog.Version + 1}, table, row => "
                 + $"row.{part.CodeName ?? part.Name}, (key, row) => …).");
+        _added.AddRange(added.Where(part => path.Length > 0 && !part.IsChoice).Select(part => part.PathIn(path)));
         return [.. parts, .. added.Select(Added)];
     }
 
@@ -147,7 +184,7 @@ internal sealed class CatalogMerge
         {
             _unexplained.Add(path);
             if (added.Where(one => parent.Length > 0 || TableSchema.GroupOf(one) == TableSchema.GroupOf(part))
-                    .MaxBy(one => one.HasTypeOf(part)) is { } other)
+                    .Where(one => one.IsChoice == part.IsChoice).MaxBy(one => one.HasTypeOf(part)) is { } other)
                 return Refuse(
                     part, path,
                     $"is stored, and this release lacks it and adds {other.CodeName ?? other.Name}. If it is renamed, "

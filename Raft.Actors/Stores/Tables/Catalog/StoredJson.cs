@@ -26,11 +26,12 @@ internal static class StoredJson
         Write(to => Complete(to, Parse(json), new(stored, stored, null), revision));
 
     /// <summary>
-    /// Removes the properties that the release lacks. Also returns the path of a hidden value, or null.
+    /// Removes the properties that the release lacks. Also returns the path of a hidden value, or null. The callback
+    /// gets each such path, with the type of its record.
     /// </summary>
     public static (ReadOnlyMemory<byte> Json, string? Hidden) Project(
-        ReadOnlyMemory<byte> complete, ShapePair shapes) =>
-        Project(Parse(complete), new(shapes.Stored, shapes.Own, null));
+        ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string>? onHidden = null) =>
+        Project(Parse(complete), new(shapes.Stored, shapes.Own, null), onHidden);
 
     /// <summary>Completes what the release has written, with the hidden values of the JSON that it replaces.</summary>
     public static ReadOnlyMemory<byte> Carry(
@@ -95,7 +96,8 @@ internal static class StoredJson
         to.WriteEndObject();
     }
 
-    private static (ReadOnlyMemory<byte> Json, string? Hidden) Project(JsonElement whole, Place root)
+    private static (ReadOnlyMemory<byte> Json, string? Hidden) Project(
+        JsonElement whole, Place root, Action<Type, string>? onHidden = null)
     {
         string? hidden = null;
         return (Write(to => Visit(to, whole, root)), hidden);
@@ -118,8 +120,12 @@ internal static class StoredJson
                     to.WritePropertyName(part.Name);
                     Visit(to, value.GetProperty(part.Name), variant.Enter(part));
                 }
-                else if (hidden is null && !IsDefault(value.GetProperty(part.Name), variant, part))
+                else if ((hidden is null || onHidden is not null)
+                    && !IsDefault(value.GetProperty(part.Name), variant, part))
+                {
                     hidden = part.PathIn(variant.Path);
+                    onHidden?.Invoke(own.Source!, hidden);
+                }
             }
 
             to.WriteEndObject();
@@ -152,7 +158,8 @@ internal static class StoredJson
     }
 
     public static CommandFailedException WouldLose(string hidden) => TableFailure.NeedsUpgrade(
-        $"the command would lose the value of {hidden}, which the leader's release does not know");
+        $"the command would lose the value of {hidden}, which the leader's release does not know. Deploy a release "
+        + "that has this property, or drop it");
 
     public static CommandFailedException Unknown(string path) =>
         TableFailure.NeedsUpgrade($"this node's release does not know {path}");

@@ -10,7 +10,7 @@ internal sealed record OnceKey(string Property, long KeepMs);
 
 /// <summary>The code of a fill.</summary>
 internal sealed record TableFill(
-    TableAccess Table, string Column, FieldInfo Field, Func<object, object, object?> Value);
+    TableAccess Table, string Column, FieldInfo Field, Func<object, object, object?> Value, bool Overwrites);
 
 /// <summary>Collects and checks what the constructor of a <see cref="RaftTableMachine"/> declares.</summary>
 internal sealed class TableRelease(MachineCore core)
@@ -83,7 +83,8 @@ internal sealed class TableRelease(MachineCore core)
         _steps.Add(step);
     }
 
-    public void AddFill(int version, TableAccess table, LambdaExpression property, Func<object, object, object?> value)
+    public void AddFill(
+        int version, TableAccess table, LambdaExpression property, Func<object, object, object?> value, bool overwrite)
     {
         var name = IndexedMembers.NameOf([property]);
         var member = StoredRecord.Of(table.RowType).Members.FirstOrDefault(one => one.Declared.Name == name);
@@ -91,7 +92,7 @@ internal sealed class TableRelease(MachineCore core)
             throw new InvalidOperationException(
                 $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null");
         AddStep(new(version, StepKind.Fill, column.PathIn(table.Name)));
-        Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value);
+        Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value, overwrite);
     }
 
     /// <summary>The shape of a type, with a value as its default.</summary>

@@ -41,18 +41,19 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         Add(index, ValuesOf(JsonOf(row), index, columns), row);
 
     /// <summary>The id of the index and the row's values, or no bytes if the row is not in the index.</summary>
-    private static (byte[]? Bytes, bool HasNull) ValuesOf(JsonElement? row, TableIndex index, Shape[] columns)
+    private static Values ValuesOf(JsonElement? row, TableIndex index, Shape[] columns)
     {
         if (row is null)
             return default;
-        var (to, hasNull) = (new CompactWriter().Number(index.Id), false);
+        var (to, hasNull, hasUnnamed) = (new CompactWriter().Number(index.Id), false, false);
         foreach (var column in columns)
         {
             hasNull |= !row.Value.TryGetProperty(column.Name, out var value) || value.ValueKind == JsonValueKind.Null;
+            hasUnnamed |= KeyBytes.HasUnnamedEnum(value, column);
             to.Key(value, column);
         }
 
-        return hasNull && columns.Length == 1 ? default : (to.Written.ToArray(), hasNull);
+        return hasNull && columns.Length == 1 ? default : new(to.Written.ToArray(), hasNull, hasUnnamed);
     }
 
     private JsonElement? JsonOf(TableRow? row) => row is { } known ? StoredJson.Parse(table.Complete(known)) : null;
@@ -60,12 +61,14 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     private Row EntryOf(byte[] values) =>
         Row.Key(TableHead.Entries, (byte[])[.. values, .. key.Name.Span[table.Stored.Prefix.Length..]]);
 
-    private string? Add(TableIndex index, (byte[]? Bytes, bool HasNull) values, TableRow row)
+    private string? Add(TableIndex index, Values values, TableRow row)
     {
         if (values.Bytes is null)
             return null;
         if (values.Bytes.Length - KeyBytes.PrefixOf(index.Id).Length > TableLimits.KeyBytes)
             return $"the values of {row.KeyText} have more than {TableLimits.KeyBytes} bytes";
+        if (values.HasUnnamedEnum)
+            return $"{row.KeyText} has a number that is no member of its enum";
         var entry = EntryOf(values.Bytes);
         var other = !index.IsUnique || values.HasNull ? null
             : tables.Rows.WithPrefix(TableHead.Entries, values.Bytes)
@@ -75,4 +78,6 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         tables.Rows.Put(entry.With(new CompactWriter(2).Number(entry.Name.Length - values.Bytes.Length).Written));
         return null;
     }
+
+    private readonly record struct Values(byte[]? Bytes, bool HasNull, bool HasUnnamedEnum);
 }

@@ -51,9 +51,10 @@ internal sealed class Receipts(
     }
 
     /// <summary>The reply to the command that has used this key, or null if none has.</summary>
-    /// <param name="read">Reads a reply as this release does.</param>
+    /// <param name="bytes">Reads and writes as this release does.</param>
+    /// <param name="type">The type of the reply in this release.</param>
     /// <exception cref="CommandFailedException">That reply is not one to this command.</exception>
-    public ReadOnlyMemory<byte>? FirstReply(Func<ReadOnlyMemory<byte>, Decoded> read)
+    public ReadOnlyMemory<byte>? FirstReply(TypedBytes bytes, Type type)
     {
         _old = tables.Rows.Find(key);
         var from = new CompactReader(_old?.Value ?? default);
@@ -61,11 +62,15 @@ internal sealed class Receipts(
             return null;
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
         var problem = !IsRepetitionOf(json, revision) ? "with other values"
-            : read(reply) is { Value: null, IsNull: false } unreadable
-                ? $"but this release cannot read its reply: {unreadable.Problem}"
+            : Misreading(bytes.ReadAnswer(reply, type)) is { } why ? $"but this release cannot read its reply: {why}"
             : null;
         return problem is null ? reply : throw new CommandFailedException(
             $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
+
+        string? Misreading(Decoded read) => read.IsNull ? null : read.Value is null ? read.Problem
+            : new StoredReply(tables.Binding, revision).Misreading(
+                StoredJson.Parse(TypedBytes.JsonIn(reply)),
+                StoredJson.Parse(TypedBytes.JsonIn(bytes.WriteJson(read.Value, type, Purpose.Answer))));
     }
 
     public void Keep(ReadOnlyMemory<byte> reply)

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Text.Json;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -42,14 +43,14 @@ internal sealed class TableAccess(
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
             throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
         Write(tables, name, json, old, row);
-        if (tables.Written.Add(this))
-            RefuseMoves(tables);
+        tables.Writes(shape);
 
         // The fill may have passed this key already.
         foreach (var job in tables.Jobs)
         {
-            if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill && fill.Table == this)
-                Fill(tables, tables.Rows.Find(name)!, fill);
+            if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill && fill.Table == this
+                && tables.Rows.Find(name) is { } written && MayFill(tables, written, fill))
+                Fill(tables, written, fill);
         }
     }
 
@@ -59,9 +60,8 @@ internal sealed class TableAccess(
         if (Find(tables, key) is not (var name, _, { } old))
             return false;
         var table = tables.Binding[Name];
-        if (!table.Row.KnowsAll && Project(tables, table.Complete(TableRow.Of(old)), table.Row).Hidden is { } hidden
-            && tables.RemovedHidden.TryAdd(this, hidden))
-            RefuseMoves(tables);
+        if (!table.Row.KnowsAll)
+            Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
         tables.Replace(table, name, old, null);
         return true;
     }
@@ -99,46 +99,73 @@ internal sealed class TableAccess(
         return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
     }
 
-    /// <summary>Computes a property of a row, unless it has a value already.</summary>
+    /// <summary>
+    /// Computes a property of a row. A value that it has may be out of date, because an earlier release has changed the
+    /// rest of the row. Only the user knows which of the two is right, so a difference stops the fill.
+    /// </summary>
     public void Fill(TableTransaction tables, Row old, TableFill fill)
     {
-        var (table, stored) = (tables.Binding[Name], TableRow.Of(old));
-        if (!StoredJson.HasDefault(table.Complete(stored), table.Row.Stored, fill.Column))
-            return;
         using var readOnly = new HandlerScope(release.Core, tables, PendingWork.Empty, null);
         try
         {
-            var row = RowIn(tables, old);
-            fill.Field.SetValue(row, fill.Value(KeyIn(tables, old), RowIn(tables, old)));
-            Write(tables, old, stored.Key, old, row);
+            var (row, input) = (RowIn(tables, old), RowIn(tables, old));
+            if (fill.Overwrites)
+                fill.Field.SetValue(input, null);       // a row can be filled twice, and must not build on the first
+            fill.Field.SetValue(row, fill.Value(KeyIn(tables, old), input));
+            if (MayFill(tables, old, fill))
+                Write(tables, old, TableRow.Of(old).Key, old, row);
+            else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))
+                throw tables.Fail(new(
+                    $"{Name}.{fill.Column} has another value than its fill computes. To keep such values, return them "
+                    + "from the fill. To replace them, pass overwrite: true"));
         }
         catch (Exception broken)
         {
             throw tables.Fail(new($"the fill of {Name}.{fill.Column} threw {broken.GetType().Name}: {broken.Message}"));
         }
+
+        JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
     }
 
-    /// <summary>A row that is removed and written elsewhere would arrive without its hidden values.</summary>
-    private static void RefuseMoves(TableTransaction tables)
-    {
-        foreach (var (source, hidden) in tables.RemovedHidden)
-        {
-            if (tables.Written.Any(target => target.Shape.Flatten().Any(
-                    part => part.Source?.IsAssignableTo(source.RowType) == true)))
-                throw tables.Fail(StoredJson.WouldLose(hidden));
-        }
-    }
-
-    private static (ReadOnlyMemory<byte> Json, string? Hidden) Project(
-        TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes)
+    private static ReadOnlyMemory<byte> Project(
+        TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string>? onHidden = null)
     {
         try
         {
-            return StoredJson.Project(complete, shapes);
+            return StoredJson.Project(complete, shapes, onHidden).Json;
         }
         catch (CommandFailedException unknown)
         {
             throw tables.Fail(unknown);
+        }
+    }
+
+    private bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
+        tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
+
+    /// <summary>Refuses a null where none is declared, unless another release has stored one in this row.</summary>
+    private byte[] JsonOf(TableTransaction tables, Row? old, object row)
+    {
+        try
+        {
+            return release.Format.WriteValue(row, rowType);
+        }
+        catch (ArgumentException) when (old is not null)
+        {
+            return release.Format.WriteValue(row, rowType, refusesNull: !HasUndeclaredNull(RowIn(tables, old)));
+        }
+    }
+
+    private bool HasUndeclaredNull(object row)
+    {
+        try
+        {
+            release.Format.WriteValue(row, rowType);
+            return false;
+        }
+        catch (ArgumentException)
+        {
+            return true;
         }
     }
 
@@ -176,7 +203,7 @@ internal sealed class TableAccess(
     private object Read(TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Type type)
     {
         var (value, problem) =
-            release.Format.Read("", shapes.KnowsAll ? complete : Project(tables, complete, shapes).Json, type);
+            release.Format.Read("", shapes.KnowsAll ? complete : Project(tables, complete, shapes), type);
         return value
             ?? throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
     }
@@ -184,7 +211,7 @@ internal sealed class TableAccess(
     private void Write(TableTransaction tables, Row name, ReadOnlyMemory<byte> key, Row? old, object row)
     {
         var (table, format) = (tables.Binding[Name], release.Format);
-        ReadOnlyMemory<byte> json = format.WriteValue(row, rowType);
+        ReadOnlyMemory<byte> json = JsonOf(tables, old, row);
         try
         {
             if (format.HasConverter(rowType) && format.Read("", json, rowType) is var (copy, problem)

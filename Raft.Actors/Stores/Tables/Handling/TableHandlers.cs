@@ -46,9 +46,13 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
             tables.SetCatalog(tables.Binding.Declared);
         tables.Binding.CheckFits();
         using var scope = new HandlerScope(core, tables, PendingWork.Empty, null);
-        var plain = Bytes.Read(query, handler.Type);
-        if ((plain.Value ?? Read(MessageKind.Query, query, handler.Type).Value) is not { } known)
-            return TypedBytes.Refusal(plain.Problem);
+
+        // A query may have changed so much that the catalog's shape does not fit it.
+        var (known, problem) = Read(MessageKind.Query, query, handler.Type) is { Value: not null } complete
+            ? complete
+            : Bytes.Read(query, handler.Type);
+        if (known is null)
+            return TypedBytes.Refusal(problem);
         try
         {
             var reply = Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer);
@@ -69,6 +73,7 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
     {
         if (Bytes.DifferenceOnReading(message, written, message.GetType()) is { } difference)
             throw new CommandFailedException(difference);
+        Current?.Writes(release.ShapeOf(message.GetType()));
         return Current is { } tables
             ? (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write()
             : written;
@@ -81,7 +86,7 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
         var receipt = release.OnceKeys.TryGetValue(message.Name, out var once)
             ? Readable(tables, () => Receipts.For(tables, message, once, scope.Context.ClockMs))
             : null;
-        if (receipt?.FirstReply(reply => Bytes.ReadAnswer(reply, handler.Reply)) is { } first)
+        if (receipt?.FirstReply(Bytes, handler.Reply) is { } first)
             return first;
         var value =
             handler.Run(Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type)));

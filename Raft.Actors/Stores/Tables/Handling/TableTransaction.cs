@@ -32,11 +32,25 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
-    /// <summary>The tables in which the present handler has set a row.</summary>
-    public HashSet<TableAccess> Written => field ??= [];
+    /// <summary>The tables and messages that the present handler has written.</summary>
+    private HashSet<Shape> Written => field ??= new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The tables from which it has removed a row with a hidden value, and the path of that value.</summary>
-    public Dictionary<TableAccess, string> RemovedHidden => field ??= [];
+    /// <summary>The types of the records with hidden values that it has removed, and a path for each.</summary>
+    private Dictionary<Type, string> RemovedHidden => field ??= [];
+
+    /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
+    public void Writes(Shape own)
+    {
+        if (Written.Add(own))
+            RefuseMoves();
+    }
+
+    /// <summary>The handler removes a row in which a record has a hidden value.</summary>
+    public void RemovesHidden(Type record, string path)
+    {
+        if (RemovedHidden.TryAdd(record, path))
+            RefuseMoves();
+    }
 
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
     public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
@@ -137,5 +151,15 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
         static IEnumerable<TableIndex> Only(TableCatalog one, TableCatalog other) =>
             one.Indexes.ExceptBy(other.Indexes.Select(index => index.Id), index => index.Id);
+    }
+
+    /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>
+    private void RefuseMoves()
+    {
+        foreach (var (record, path) in RemovedHidden)
+        {
+            if (Written.Any(target => target.Flatten().Any(part => part.Source == record)))
+                throw Fail(StoredJson.WouldLose(path));
+        }
     }
 }

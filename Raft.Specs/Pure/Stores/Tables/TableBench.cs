@@ -56,8 +56,10 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void DropsWith<T>(string path, T meanwhile) => Drop(2, path, meanwhile);
 
-    public void Fills<TRow, T>(RaftTable<int, TRow> table, Expression<Func<TRow, T>> property, Func<int, TRow, T> value)
-        where TRow : notnull => Fill(2, table, property, value);
+    public void Fills<TRow, T>(
+        RaftTable<int, TRow> table, Expression<Func<TRow, T>> property, Func<int, TRow, T> value,
+        bool overwrite = false)
+        where TRow : notnull => Fill(2, table, property, value, overwrite);
 
     public void Follows(int version) => Succeeds(version);
 

@@ -201,7 +201,7 @@ public sealed class TableCatalogSpecs : TableBench
     }
 
     private RaftTable<int, Order> DeployFill(Func<int, string> note) =>
-        Deploy<Order>((release, items) => release.Fills(items, row => row.Note, (_, row) => note(row.Due)));
+        Deploy<Order>((release, items) => release.Fills(items, row => row.Note, (_, row) => row.Note ?? note(row.Due)));
 
     private void Refuses<TRow>(params string[] parts)
         where TRow : notnull => Refuses(release => release.Has<int, TRow>(), parts);

@@ -1,0 +1,195 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Stores.Tables;
+
+/// <summary>Edits and rollbacks that meet a fill, an index or a receipt. None may change a value in silence.</summary>
+public sealed class TableEditSpecs : TableBench
+{
+    private enum Priority { Low = 1 }
+
+    [Fact]
+    public void A_fill_stops_at_a_value_that_an_old_release_has_outdated_unless_it_may_overwrite()
+    {
+        Deploy<Plain>();
+        Load(DeployFill(overwrite: false), 2, _ => new(100, 100));
+        var old = Deploy<Plain>();
+        Do(() => old.Set(2, new(250)));
+        DeployFill(overwrite: false);
+        Activate();
+        FinishChores();
+        Assert.StartsWith("at 2, items.Amount has another value", Assert.Single(Engine.Symptoms).Detail);
+
+        var items = DeployFill(overwrite: true);
+        ClockMs += 10_000;
+        FinishChores();
+
+        Assert.Equal(new(250, 250), Read(() => items[2]));
+    }
+
+    [Fact]
+    public void An_old_release_moves_no_part_of_a_row_with_unknown_values_to_a_table_or_an_effect()
+    {
+        RaftTable<int, Plain> lines = null!;
+        Load(Deploy<RaftList<Taxed>>(), 1, _ => [new(100, Vat: 7)]);
+        var carts = Deploy<RaftList<Plain>>((release, _) =>
+        {
+            lines = release.Has<int, Plain>("lines");
+            release.Runs((Ship _) => { });
+        });
+
+        Assert.Contains("items.Vat", NeedsUpgrade(() => Do(() => lines.Set(1, Take()))));
+        Assert.Contains("items.Vat", NeedsUpgrade(() => Do(() => Machine.Emits(new Ship(Take())))));
+
+        Plain Take() => carts.Remove(1, out var cart) ? cart[0] : null!;
+    }
+
+    [Fact]
+    public void A_repetition_gets_no_reply_with_an_edited_default_or_a_renamed_property()
+    {
+        Deploy<Plain>((release, _) => release.On((Pay _) => new Plain(42)));
+        Send(new Pay("a"));
+        Deploy<Taxed>((release, _) => release.On((TaxedPay _) => new Taxed(0)));
+        Assert.Equal(new(42, 19), Send(new TaxedPay("a")));
+
+        Deploy<Retaxed>((release, _) => release.On((RetaxedPay _) => new Retaxed(0)));
+        Assert.EndsWith("it lacks Vat, whose default has been edited", Fails(() => Send(new RetaxedPay("a"))));
+        Deploy<Taxed>((release, _) => release.On((SummedPay _) => new Summed()));
+        Assert.EndsWith("it has Net, and this release expects Sum", Fails(() => Send(new SummedPay("a"))));
+    }
+
+    [Fact]
+    public void A_repetition_shows_no_dropped_value_under_a_name_that_is_used_again()
+    {
+        Deploy<Taxed>((release, _) => release.On((TaxedPay _) => new Taxed(1, 7)));
+        Send(new TaxedPay("a"));
+        Deploy<Plain>((release, _) => release.Drops("items.Vat"));
+        Activate();
+        Deploy<Taxed>((release, _) =>
+        {
+            release.On((TaxedPay _) => new Taxed(0));
+            release.Follows(2);
+        });
+
+        Assert.EndsWith("its Vat has been dropped since", Fails(() => Send(new TaxedPay("a"))));
+    }
+
+    [Fact]
+    public void An_index_refuses_a_number_that_a_later_release_could_name()
+    {
+        var items = Deploy<Ranked>();
+        Do(() => items.Set(1, new(Priority.Low)));
+
+        Assert.Contains("no member of its enum", Fails(() => Do(() => items.Set(2, new(default(Priority))))));
+    }
+
+    [Fact]
+    public void An_old_release_keeps_a_stored_null_and_adds_none()
+    {
+        Load(Deploy<MaybeNamed>(), 2, key => new(1, key == 1 ? null : "ana"));
+        var old = Deploy<Named>();
+
+        Do(() => old.Set(1, old[1] with { Net = 2 }));
+
+        Assert.Equal(new(2, null!), Read(() => old[1]));
+        Fails(() => Do(() => old.Set(2, new(2, null!))));
+    }
+
+    [Fact]
+    public void A_query_of_an_old_client_gets_the_first_default()
+    {
+        Deploy(release => release.Answers((TaxedQuote quote) => quote.Vat));
+        Deploy(release => release.Answers((RetaxedQuote quote) => quote.Vat));
+
+        Assert.Equal((19, 21), (Ask(new Quote()), Ask(new RetaxedQuote())));
+    }
+
+    [Fact]
+    public void A_stored_type_cannot_become_abstract() =>
+        Refuses<Plain, Payment>("cannot be abstract", release => release.DropsWith("items.Net", 0));
+
+    [Fact]
+    public void A_unique_index_must_go_before_its_property() =>
+        Refuses<Coded, Plain>("--drop-index", release => release.DropsWith("items.Code", 0));
+
+    [Fact]
+    public void An_inherited_property_is_dropped_in_all_subclasses() =>
+        Refuses<NotedPayment, Payment>("Drop(2, \"items(cash).Note\")", release => release.Drops("items(card).Note"));
+
+    [Fact]
+    public void A_property_that_moves_into_a_nested_record_is_noticed() =>
+        Refuses<Outer, Inner>("'items.Vat' is stored, and this release lacks it and adds 'items.Line.Vat'", _ => { });
+
+    private RaftTable<int, Widened> DeployFill(bool overwrite) =>
+        Deploy<Widened>((release, items) => release.Fills(items, row => row.Amount, (_, row) => row.Net, overwrite));
+
+    private void Refuses<TOld, TNew>(string message, Action<OpenTables> lines)
+        where TOld : notnull
+        where TNew : notnull
+    {
+        Deploy<TOld>();
+        Deploy<TNew>((release, _) => lines(release));
+        Assert.Contains(message, Engine.Mismatch);
+    }
+
+    private sealed record Plain(int Net);
+
+    private sealed record Widened(int Net, decimal? Amount = null);
+
+    private sealed record Taxed(int Net, int Vat = 19);
+
+    private sealed record Retaxed(int Net, int Vat = 21);
+
+    private sealed record Summed(int Sum = 0);
+
+    private sealed record Ranked([RaftIndex] Priority Priority);
+
+    private sealed record Named(int Net, string Name);
+
+    private sealed record MaybeNamed(int Net, string? Name);
+
+    private sealed record Coded(int Net, [RaftIndex(Unique = true)] int Code);
+
+    private sealed record Outer(Plain Line, int Vat = 19);
+
+    private sealed record Inner(Taxed Line);
+
+    private abstract record Payment(int Net);
+
+    [RaftType("card")]
+    private sealed record Card(int Net) : Payment(Net);
+
+    [RaftType("cash")]
+    private sealed record Cash(int Net) : Payment(Net);
+
+    private abstract record NotedPayment(int Net, string? Note);
+
+    [RaftType("card")]
+    private sealed record NotedCard(int Net, string? Note = null) : NotedPayment(Net, Note);
+
+    [RaftType("cash")]
+    private sealed record NotedCash(int Net, string? Note = null) : NotedPayment(Net, Note);
+
+    [RaftType("ship")]
+    private sealed record Ship(Plain Line) : IRaftEffect;
+
+    [RaftType("pay")]
+    private sealed record Pay([RaftOnce] string Id) : IRaftCommand<Plain>;
+
+    [RaftType("pay")]
+    private sealed record TaxedPay([RaftOnce] string Id) : IRaftCommand<Taxed>;
+
+    [RaftType("pay")]
+    private sealed record RetaxedPay([RaftOnce] string Id) : IRaftCommand<Retaxed>;
+
+    [RaftType("pay")]
+    private sealed record SummedPay([RaftOnce] string Id) : IRaftCommand<Summed>;
+
+    [RaftType("quote")]
+    private sealed record Quote : IRaftQuery<int>;
+
+    [RaftType("quote")]
+    private sealed record TaxedQuote(int Vat = 19) : IRaftQuery<int>;
+
+    [RaftType("quote")]
+    private sealed record RetaxedQuote(int Vat = 21) : IRaftQuery<int>;
+}
