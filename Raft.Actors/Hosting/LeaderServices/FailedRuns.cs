@@ -8,10 +8,12 @@ internal sealed class FailedRuns
 {
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(30);
 
-    // One failure after a month of work is no reason for two months of alarm.
-    private static readonly TimeSpan MostAfterOne = TimeSpan.FromMinutes(10), MostAfterMore = TimeSpan.FromDays(15);
+    // Rare failures are no reason for weeks of alarm. The second limit covers a daily job.
+    private static readonly TimeSpan MostAfterOne = TimeSpan.FromMinutes(10), MostAfterTwo = TimeSpan.FromHours(25);
+    private static readonly TimeSpan MostAfterMore = TimeSpan.FromDays(15);
 
     private TimeSpan? _longest;
+    private long _count;
 
     /// <summary>How long the next run must last.</summary>
     public TimeSpan Proof { get; private set; } = Margin;
@@ -19,10 +21,10 @@ internal sealed class FailedRuns
     /// <summary>A run has failed after this time.</summary>
     public void Add(TimeSpan lasted)
     {
-        var most = _longest is null ? MostAfterOne : MostAfterMore;
         // A run that has outlived the earlier failures begins a new series, and so does one that failed far sooner.
         if (_longest is { } before && (lasted > Beyond(before) || (before > MostAfterOne && before > Beyond(lasted))))
-            (_longest, most) = (null, MostAfterOne);
+            (_longest, _count) = (null, 0);
+        var most = ++_count switch { 1 => MostAfterOne, 2 => MostAfterTwo, _ => MostAfterMore };
         var longest = _longest > lasted ? _longest.Value : lasted;
         (_longest, Proof) = (longest, Beyond(longest) < most ? Beyond(longest) : most);
     }

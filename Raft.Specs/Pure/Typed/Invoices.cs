@@ -14,6 +14,8 @@ public static class Invoices
 
     public static RaftMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
 
+    public static RaftMachine Of<TInvoice>() => new Machine<TInvoice, Bill19>(_ => default!);
+
     public static RaftMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
 
     public static RaftMachine Discounted() => new Machine<WithDiscount, Bill19>(bill => new(default, bill.Vat, 0.00m));

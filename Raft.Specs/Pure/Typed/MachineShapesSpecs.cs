@@ -1,3 +1,8 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.Actors.Machines;
+
 namespace Raft.Specs.Pure.Typed;
 
 /// <summary>The stored description of a machine's types.</summary>
@@ -24,5 +29,52 @@ public sealed class MachineShapesSpecs
             Assert.Null(Record.Exception(() => edited.ChangesSince(damaged)));
             Assert.Null(edited.ChangesSince(Stored[..at]));
         }
+    }
+
+    [Fact]
+    public void A_default_is_not_edited_by_an_added_or_moved_member_of_its_type()
+    {
+        var stored = Invoices.Of<Boxed<Size>>().Versions.DescribeTypes()!;
+
+        var changes = Invoices.Of<Boxed<ScaledSize>>().Versions.ChangesSince(stored)!;
+
+        Assert.Equal((null, "ScaledSize.Scale"), (changes.Edits, changes.Additions));
+    }
+
+    [Fact]
+    public void The_order_of_a_hash_table_in_a_default_is_no_edit()
+    {
+        var stored = Invoices.Of<Member>().Versions.DescribeTypes()!;
+
+        Assert.Null(Invoices.Of<MemberInAnotherProcess>().Versions.ChangesSince(stored));
+    }
+
+    private readonly record struct Size(int Width, int Height);
+
+    private readonly record struct ScaledSize(int Height, int Width, [Since(3)] int Scale = 1);
+
+    private sealed record Boxed<T>([Since(2)] T Size = default)
+        where T : struct;
+
+    private sealed record Member
+    {
+        [Since(2)] public Roles Roles { get; init; } = new(["read write"]);
+    }
+
+    private sealed record MemberInAnotherProcess
+    {
+        [Since(2)] public Roles Roles { get; init; } = new(["write read"]);
+    }
+
+    [JsonConverter(typeof(RolesConverter))]
+    private sealed record Roles(ImmutableHashSet<string> All);
+
+    private sealed class RolesConverter : JsonConverter<Roles>
+    {
+        public override Roles Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            new([reader.GetString()!]);
+
+        public override void Write(Utf8JsonWriter writer, Roles value, JsonSerializerOptions options) =>
+            writer.WriteStringValue(string.Join(' ', value.All));
     }
 }

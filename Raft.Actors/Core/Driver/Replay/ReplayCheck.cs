@@ -101,7 +101,7 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
                 $"other replies than the node had before, but the same state at entry {digest.Sample!.Index}"),
             (true, _, _) => "other replies than the node had before, and no hash shows whether the state differs too",
             (_, true, _) => "another state than the node had before, but the same replies",
-            (_, _, true) => "other values than were stored",
+            (_, _, true) => "values that are at an edited default, and so may differ from those that were stored",
             _ => null,
         };
         var isInState = hasStateChanged && !_haveRepliesChanged;

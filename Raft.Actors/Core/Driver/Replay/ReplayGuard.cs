@@ -71,6 +71,10 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         ? "This node differed from other members before its restart, and either side may have been right. If its "
             + "former release was right, copy its data folder, roll it back, let it lead, and reset the others. Only "
             + "if its present release is right, reset this one (raft reset)."
+        : _digest is { Index: 0 }
+        ? "The stored types are those of the restored backup. Start the release that took it. If that release had the "
+            + "wrong default, restore the last backup from before it, or accept this reading by raising "
+            + "raft.replay.generation."
         : Remedies.RollBack + BeforeActivation;
 
     private string BeforeActivation => node.Abilities.Succession is { } versions && versions.Active < versions.Known[^1]

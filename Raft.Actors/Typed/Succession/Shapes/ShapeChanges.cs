@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>
@@ -50,6 +52,42 @@ internal sealed class ShapeChanges : ITypeChanges
     private static string Short(string? json) =>
         json is { Length: > LongestValue } ? $"{json[..LongestValue]}…" : json ?? "none";
 
+    // A hash table has another order in each process, so its JSON proves nothing.
+    private static bool IsEdited(Shape before, Shape own) => before.Default != own.Default
+        && (before.Default is null || own.Default is null || !(StorableTypes.HasHashTable(own.Source!)
+            || AreSame(Parse(before.Default), Parse(own.Default), [.. AddedIn(before, own)])));
+
+    private static IEnumerable<string> AddedIn(Shape? old, Shape own) => old is null ? [own.Name]
+        : own.Parts.SelectMany((part, at) => AddedIn(
+            own.Kind == ShapeKind.Collection ? old.Parts.ElementAtOrDefault(at) : old.Find(part.Name, part.IsChoice),
+            part));
+
+    private static JsonElement Parse(string json)
+    {
+        try
+        {
+            return JsonElement.Parse(json);
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
+    }
+
+    /// <summary>Ignores the order of properties, and those that the release has added.</summary>
+    private static bool AreSame(JsonElement old, JsonElement own, HashSet<string> added) =>
+        old.ValueKind == own.ValueKind && own.ValueKind switch
+        {
+            JsonValueKind.Undefined => false,
+            JsonValueKind.Array => old.GetArrayLength() == own.GetArrayLength()
+                && old.EnumerateArray().Zip(own.EnumerateArray()).All(two => AreSame(two.First, two.Second, added)),
+            JsonValueKind.Object => old.EnumerateObject().All(part => own.TryGetProperty(part.Name, out _))
+                && own.EnumerateObject().All(part => old.TryGetProperty(part.Name, out var earlier)
+                    ? AreSame(earlier, part.Value, added)
+                    : added.Contains(part.Name)),
+            _ => old.GetRawText() == own.GetRawText(),
+        };
+
     private void Compare(Shape? old, Shape own)
     {
         if (old?.Kind != own.Kind)
@@ -58,7 +96,7 @@ internal sealed class ShapeChanges : ITypeChanges
         {
             var isItem = own.Kind == ShapeKind.Collection;
             var before = isItem ? old.Parts.ElementAtOrDefault(at) : old.Find(part.Name, part.IsChoice);
-            if (!isItem && !part.IsChoice && (before is null || (before.Since > 1 && before.Default != part.Default)))
+            if (!isItem && !part.IsChoice && (before is null || (before.Since > 1 && IsEdited(before, part))))
                 Add(own.Source!, before, part);
             Compare(before, part);
         }

@@ -69,7 +69,8 @@ public sealed class LeaderServiceSpecs
     [InlineData(230, 100)]
     [InlineData(230, 100, 0)]
     [InlineData(600, 86_400)]
-    [InlineData(172_830, 86_400, 86_400)]
+    [InlineData(90_000, 604_800, 604_800)]
+    [InlineData(172_830, 86_400, 86_400, 86_400)]
     [InlineData(30, 86_400, 0)]
     [InlineData(600, 0, 86_400)]
     public void Only_repeated_slow_failures_need_a_long_run_as_proof(int proofSeconds, params int[] runSeconds)
