@@ -46,7 +46,8 @@ internal static class GroupHealth
         var (link, isElsewhere) = (group.Link, asShard && group.Own.State == ReplicaState.Elsewhere);
         var problems = isElsewhere ? group.ProblemsElsewhere() : group.Problems();
         var isServed = group.Own.Location?.IsServed
-            ?? (isElsewhere && problems.All(one => one.Code != ProblemCode.ShardMissing));
+            ?? (isElsewhere ? problems.All(one => one.Code != ProblemCode.ShardMissing)
+                : link.Health is { OthersServe: true, HasCaughtUp: false });
         return new(
             group.Settings.Node, problems, ShowsDetails: true, asShard ? group.Name : null, link.Role.Now?.Leader,
             link.Serving, group.Own.StopCause, link.Health.HasCaughtUp ? null : link.Health.Age, isElsewhere,

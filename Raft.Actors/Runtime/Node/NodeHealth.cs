@@ -63,6 +63,9 @@ internal sealed class NodeHealth(TimeProvider time)
         set => _servedBy = value;
     }
 
+    /// <summary>In a strict set without placement: whether other hosts serve a shard that is starting here.</summary>
+    public bool OthersServe { get; set; }
+
     /// <summary>Why the node has failed. It is set before the node stops.</summary>
     public StopCause StopCause { get; set; }
 
@@ -106,7 +109,12 @@ internal sealed class NodeHealth(TimeProvider time)
         var status = _shown?.Status ?? NodeStatus.Unstarted(node.Node);
         var outside = Symptoms(node.Node, cannotServe);
         if ((status.Serving.IsReady || status.Serving.Has(Blockers.NotReplayed)) && IsHanging(node))
+        {
+            // It has not heard of a leader only because it hears nothing.
+            status = status with { Symptoms = [.. status.Symptoms.Where(one => one.Code != ProblemCode.NoLeader)] };
             outside = outside.Append(ServingSymptoms.Hanging(node.Node));
+        }
+
         return status with { Symptoms = [.. status.Symptoms, .. outside] };
     }
 

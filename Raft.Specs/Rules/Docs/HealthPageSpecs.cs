@@ -52,7 +52,7 @@ public sealed class HealthPageSpecs
                 starting with { StartingFor = young, Serving = new(Leaderless) }),
             ("still receives data after that minute", starting with { Serving = new(Blockers.Behind) }),
             ("still reads its disk after that minute", starting with { Serving = Serving.Starting }),
-            ("hangs in its replay after that minute, while other placed hosts serve it",
+            ("hangs in its replay after that minute, while other hosts serve it",
                 starting with { Serving = new(Leaderless), IsHanging = true }),
             ("runs, but has no leader after that minute",
                 With(ProblemCode.NoLeader) with { StartingFor = old, Serving = new(Leaderless) }),

@@ -35,10 +35,13 @@ internal static class StopCauses
     /// commit. So a majority must have stopped. Unless the entry is new, no other voter may have shown that its release
     /// can read the data, and a single voter proves nothing.
     /// </summary>
-    /// <param name="own">Why this host's voter has stopped.</param>
+    /// <param name="own">
+    /// Why this host's voter has stopped, or null. One that runs on will stop as soon as another host has the cure.
+    /// </param>
     /// <param name="voters">What each voter reports, including this one. A silent one has no traits.</param>
     public static bool HasFailedEverywhere(this StopCause? own, IReadOnlyList<ReplicaTraits> voters) =>
-        own.BlamesRelease() && HaveMostStopped(voters) && (own == StopCause.NewEntry
+        (own is null ? voters.Any(one => one.HasFlag(ReplicaTraits.Failed)) : own.BlamesRelease())
+        && HaveMostStopped(voters) && (own == StopCause.NewEntry
             || (voters.Count > 1
                 && voters.All(one => (one & (ReplicaTraits.Stopped | ReplicaTraits.NotReplayed)) != 0)));
 

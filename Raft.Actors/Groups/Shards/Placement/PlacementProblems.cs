@@ -163,7 +163,10 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (shard.FailedVoters is [_, ..] failed)
             return new(ProblemCode.NoLeader, null, $"The shard has no leader, and has failed on {Names(failed)}.")
             {
-                Advice = silent.Count > 0 ? $"Start {Names(silent)}. {RollBack}" : RollBack,
+                Advice = silent.Count == 0 ? RollBack
+                    : 2 * silent.Count(shard.Members.IsVoter) < shard.Members.Voters.Count
+                        ? $"Start {Names(silent)}. {RollBack}"
+                    : $"Start {Names(silent)}. {RollBack} {Remedies.NoMajority}",
             };
         if (hasData)
             return !isElsewhere ? null : new(

@@ -54,7 +54,8 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         var serving = shard.Set!.Shards.Where(one => one.Link.Serving.IsReady && !one.Stopped.IsCompleted);
         return new ShardReport("", members, last)
         {
-            Traits = IsStopped ? ReplicaTraits.Stopped
+            Traits = shard.Own.StopCause.BlamesRelease() ? ReplicaTraits.Stopped | ReplicaTraits.Failed
+                : IsStopped ? ReplicaTraits.Stopped
                 : shard.Link.Serving.Has(Blockers.NotReplayed) ? ReplicaTraits.NotReplayed
                 : ReplicaTraits.None,
             LastTerm = shard.Link.LastTerm,

@@ -31,7 +31,10 @@ public sealed class StrictReadinessSpecs
 
         release = () => new WithoutTheOldClass();
         cluster.Restart(host);
-        cluster.Advance(TimeSpan.FromSeconds(70));
+        cluster.Advance(TimeSpan.FromSeconds(10));
+        if (!isRemoved)                         // a removal after the failed start changes nothing
+            cluster.Wait(cluster.Start(() => client.Members.Remove(new(host.Name), TimeSpan.FromSeconds(30))));
+        cluster.Advance(TimeSpan.FromSeconds(60));
 
         var shards = RaftGroups.Get(host.System).SetOf("cafe")!.Shards;
         var verdict = cluster.Wait(cluster.Start(() => NodeChecks.Of(HealthProbe.Ready, shards)));

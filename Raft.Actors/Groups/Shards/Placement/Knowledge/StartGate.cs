@@ -53,14 +53,15 @@ internal sealed class StartGate(int shards, bool awaitsRebuild = false)
     }
 
     /// <summary>
-    /// The shards that have failed here and on their other hosts. They stay in the list while those get the cure.
+    /// The shards that have failed as a whole. They stay in the list while the other hosts get the cure.
     /// </summary>
     public IEnumerable<int> FailedEverywhere(SetView set, HostFacts own)
     {
         _failed.UnionWith(
             from shard in set.Shards
             let cause = own.Replicas[shard.Index].Stop
-            where cause is not null && cause.HasFailedEverywhere(set.TraitsOfVoters(shard))
+            where (cause is not null || (shard.Leader is null && shard.Members.IsVoter(set.Settings.Node)))
+                && cause.HasFailedEverywhere(set.TraitsOfVoters(shard))
             select shard.Index);
         return _failed;
     }

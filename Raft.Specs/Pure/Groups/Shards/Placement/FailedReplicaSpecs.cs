@@ -94,6 +94,21 @@ public sealed class FailedReplicaSpecs
         Assert.Equal([0], new StartGate(1).FailedEverywhere(set.Remove('c').View, own));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_last_voter_is_excused_before_it_stops_unless_the_others_have_stopped_for_their_disks(bool failed)
+    {
+        var (gate, other) = (new StartGate(1), failed ? Failed : Failed with { Traits = ReplicaTraits.Stopped });
+        var set = new SetSketch("abc", "bca").Replicas('b', _ => other).Replicas('c', _ => other);
+        gate.FailedEverywhere(
+            set.Replicas('a', last => last with { Traits = ReplicaTraits.NotReplayed }).View, Own(Blank));
+
+        var curing = new SetSketch("abc", "bca").Replicas('a', _ => Failed).Replicas('c', _ => other);
+
+        Assert.Equal(failed, gate.FailedEverywhere(curing.View, Own(Blank with { Stop = StopCause.Failure })).Any());
+    }
+
     [Fact]
     public void Taking_a_failed_voter_away_lets_no_rollout_go_on_before_its_copy_is_gone_and_its_shard_is_whole()
     {
