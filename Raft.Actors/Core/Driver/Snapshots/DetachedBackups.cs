@@ -8,7 +8,8 @@ namespace Raft.Actors.Driver;
 /// make a changed past final. These images are deleted as soon as they are open, so the snapshot and the log stay.
 /// </summary>
 internal sealed class DetachedBackups(
-    INodeState node, INodeThread thread, IImageStore images, ImageNumbers numbers, KeptSnapshots kept)
+    INodeState node, INodeThread thread, IImageStore images, ImageNumbers numbers, KeptSnapshots kept,
+    SnapshotCallers ofSnapshots)
 {
     private const int MostCallers = 64;
 
@@ -21,7 +22,7 @@ internal sealed class DetachedBackups(
     /// must not be refused.
     /// </summary>
     public bool AreNeeded => node.Applier.AppliedIndex > kept.Index && !kept.IsEmpty
-        && node.Machine is not IDurableStateMachine && node.Comparison.IsPastSuspect;
+        && kept.Latest?.ChangesSince is null && node.Comparison.IsPastSuspect;
 
     public void Add(ICaller caller)
     {
@@ -36,7 +37,14 @@ internal sealed class DetachedBackups(
     {
         (var callers, _callers) = (_callers, []);
         var record = kept.Describe(SnapshotWriter.HeaderOf(node), [], numbers.Next()).Snapshot;
-        var (image, opened) = (node.Applier.Capture(), new List<Stream>());
+        var (image, opened) = (Capture(), new List<Stream>());
+        if (image is null)
+        {
+            callers.ForEach(caller => ofSnapshots.Add(caller, wantsImage: true));
+            ended();
+            return;
+        }
+
         thread.Background(
             () =>
             {
@@ -60,5 +68,17 @@ internal sealed class DetachedBackups(
             opened.ForEach(image => image.Dispose());
         foreach (var (at, caller) in callers.Index())
             caller.Answer(refusal is null ? new BackupTaken(record, opened[at]) : new NoAnswer(refusal));
+    }
+
+    private IMachineImage? Capture()
+    {
+        try
+        {
+            return node.Applier.Capture();
+        }
+        catch (Exception) when (node.Machine is IDurableStateMachine)
+        {
+            return null;                        // such a machine need not implement Capture
+        }
     }
 }

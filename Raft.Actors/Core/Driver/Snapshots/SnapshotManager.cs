@@ -55,7 +55,7 @@ internal sealed class SnapshotManager
         _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
-        _detached = new DetachedBackups(node, thread, images, _numbers, Kept);
+        _detached = new DetachedBackups(node, thread, images, _numbers, Kept, _callers);
         _health = new SnapshotHealth(node, images, Kept, _pace, _changes);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }

@@ -75,6 +75,20 @@ public sealed class ReplayGuardSpecs
     }
 
     [Fact]
+    public void A_durable_machine_that_gives_no_whole_image_still_gives_a_backup_through_a_snapshot()
+    {
+        Restart(12);
+        _release.CaptureFailures.Enqueue(new NotSupportedException());
+
+        var call = _cluster.Ask(_node, GetBackup.Instance);
+        _cluster.Run(TimeSpan.FromSeconds(1));
+
+        var (record, image) = Assert.IsType<BackupTaken>(_cluster.Answers[call]);
+        image.Dispose();
+        Assert.Equal(_node.Replica.Snapshot?.Index, record.Snapshot.Index);
+    }
+
+    [Fact]
     public void Entries_that_are_replayed_before_the_start_count_towards_the_next_snapshot()
     {
         var every = (int)_node.AppliedIndex + 5;
@@ -239,6 +253,8 @@ public sealed class ReplayGuardSpecs
 
         public byte Reply { get; set; }
 
+        public Queue<Exception> CaptureFailures { get; } = [];
+
         public ulong StateHash { get; private set; }
 
         public IStateMachine Create() => this with { };
@@ -261,7 +277,7 @@ public sealed class ReplayGuardSpecs
 
         public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
 
-        public IMachineImage Capture() => this with { };
+        public IMachineImage Capture() => CaptureFailures.TryDequeue(out var failure) ? throw failure : this with { };
 
         public void WriteTo(Stream target) => target.WriteByte((byte)StateHash);
 

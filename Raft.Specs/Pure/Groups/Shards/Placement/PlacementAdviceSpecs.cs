@@ -123,9 +123,9 @@ public sealed class PlacementAdviceSpecs
         foreach (var host in down)
             set.Host(host, view => view with { Report = null });
 
-        var advice = Assert.Single(ProblemsOf(set).Of(set.View.Shards[0], isElsewhere: true, isDown: true)).Advice!;
+        var advice = Assert.Single(ProblemsOf(set).Of(set.View.Shards[0], isElsewhere: true, isDown: true)).Advice;
 
-        Assert.Equal(list, advice.Split("raft move --config FILE --group bank --members ").ElementAtOrDefault(1));
+        Assert.Equal(list, advice?.Split("raft move --config FILE --group bank --members ").ElementAtOrDefault(1));
     }
 
     [Fact]
