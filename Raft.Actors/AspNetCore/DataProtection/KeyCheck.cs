@@ -37,15 +37,17 @@ internal sealed class KeyCheck(KeyRings rings, KeyRepository keys, IKeyManager m
     {
         try
         {
-            // A node that cannot decrypt the newest key goes on with an older one, but the others do not.
-            var newest = manager.GetAllKeys().Where(key => !key.IsRevoked).MaxBy(key => key.CreationDate);
+            // A node that cannot decrypt the active key or the next one goes on with another, but its peers do not.
+            var valid = manager.GetAllKeys().Where(key => !key.IsRevoked).ToList();
+            var (newest, now) = (valid.MaxBy(key => key.CreationDate), DateTimeOffset.UtcNow);
+            _ = valid.Where(key => key.ActivationDate <= now).MaxBy(key => key.ActivationDate)?.CreateEncryptor();
             _ = newest?.CreateEncryptor();
             return rings.CanProtect() ? null : new(
                 ProblemCode.KeysUnusable, node, $"The node cannot sign anyone in, because {Cause(newest)}.");
         }
         catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
         {
-            return new(ProblemCode.KeysUnusable, node, "The node cannot decrypt the newest Data Protection key.")
+            return new(ProblemCode.KeysUnusable, node, "The node cannot decrypt a current Data Protection key.")
             {
                 Detail = unreadable.Message,
                 Advice = "Give it the certificate that has encrypted that key. While you renew the certificate, all "

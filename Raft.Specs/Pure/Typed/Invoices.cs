@@ -14,7 +14,8 @@ public static class Invoices
 
     public static RaftMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
 
-    public static RaftMachine Of<TInvoice>() => new Machine<TInvoice, Bill19>(_ => default!);
+    public static RaftMachine Of<TInvoice>()
+        where TInvoice : notnull, new() => new Holder<TInvoice>();
 
     public static RaftMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
 
@@ -41,6 +42,9 @@ public static class Invoices
     }
 
     public sealed record Book<T>(ImmutableArray<int> Unused, RaftMap<int, (int, T)> All);
+
+    private sealed class Holder<TState>() : RaftMachine<TState>(new())
+        where TState : notnull, new();
 
     private sealed class Machine<TInvoice, TBill> : RaftMachine<Book<TInvoice>>
         where TBill : IBill

@@ -32,29 +32,37 @@ public sealed class MachineShapesSpecs
     }
 
     [Fact]
-    public void A_default_is_not_edited_by_an_added_or_moved_member_of_its_type()
+    public void A_default_is_not_edited_by_an_added_or_moved_member_of_its_type_or_by_their_rollback()
     {
         var stored = Invoices.Of<Boxed<Size>>().Versions.DescribeTypes()!;
 
         var changes = Invoices.Of<Boxed<ScaledSize>>().Versions.ChangesSince(stored)!;
 
         Assert.Equal((null, "ScaledSize.Scale"), (changes.Edits, changes.Additions));
+        Assert.Null(Invoices.Of<Boxed<Size>>().Versions.ChangesSince(
+            Invoices.Of<Boxed<ScaledSize>>().Versions.DescribeTypes()!));
     }
 
     [Fact]
-    public void The_order_of_a_hash_table_in_a_default_is_no_edit()
+    public void Other_JSON_from_a_converter_is_named_but_proves_no_changed_value()
     {
         var stored = Invoices.Of<Member>().Versions.DescribeTypes()!;
 
-        Assert.Null(Invoices.Of<MemberInAnotherProcess>().Versions.ChangesSince(stored));
+        var changes = Invoices.Of<MemberInAnotherProcess>().Versions.ChangesSince(stored)!;
+
+        Assert.Contains("a converter writes it", changes.Edits);
+        Assert.False(changes.Capture([])());
     }
 
     private readonly record struct Size(int Width, int Height);
 
     private readonly record struct ScaledSize(int Height, int Width, [Since(3)] int Scale = 1);
 
-    private sealed record Boxed<T>([Since(2)] T Size = default)
-        where T : struct;
+    private sealed record Boxed<T>
+        where T : struct
+    {
+        [Since(2)] public T Size { get; init; }
+    }
 
     private sealed record Member
     {

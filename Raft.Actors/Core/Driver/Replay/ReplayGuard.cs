@@ -225,7 +225,8 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         _difference = found;
         thread.Stop(
             $"this release would change the past ({ProblemCode.ReplayDiffers.Name()}): {found}. The node has served "
-            + $"nothing, and its data is intact. {Advice}{WayOut}{DevelopmentHint}".TrimEnd('.'),
+            + "nothing, and its data is intact. "
+            + $"{Advice}{(_digest is { Index: 0 } ? "" : WayOut)}{DevelopmentHint}".TrimEnd('.'),
             new ReplayRefusedException(null));
     }
 
@@ -247,8 +248,9 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             Passed = check.Coverage;
         if (found is null && check.Types?.Edits is { } edits)
             thread.Warn(
-                $"This release changes the machine's types: {edits}. No value on this node reads differently, but one "
-                + "in a backup, a pending timer or from an older member may. Unless that is intended, roll back", null);
+                $"This release changes the machine's types: {edits}. No checked value on this node reads differently, "
+                + "but one in a backup, a pending timer or from an older member may. Unless that is intended, roll "
+                + "back", null);
     }
 
     private byte[]? DescribeTypes()

@@ -52,10 +52,12 @@ internal sealed class ShapeChanges : ITypeChanges
     private static string Short(string? json) =>
         json is { Length: > LongestValue } ? $"{json[..LongestValue]}…" : json ?? "none";
 
-    // A hash table has another order in each process, so its JSON proves nothing.
     private static bool IsEdited(Shape before, Shape own) => before.Default != own.Default
-        && (before.Default is null || own.Default is null || !(StorableTypes.HasHashTable(own.Source!)
-            || AreSame(Parse(before.Default), Parse(own.Default), [.. AddedIn(before, own)])));
+        && (before.Default is null || own.Default is null
+            || !AreSame(Parse(before.Default), Parse(own.Default), [.. AddedIn(before, own), .. AddedIn(own, before)]));
+
+    /// <summary>A converter can write one value in many ways, for example with a nonce or in a hash's order.</summary>
+    private static bool HasStableJson(Shape own) => own.Flatten().All(part => part.Kind != ShapeKind.Opaque);
 
     private static IEnumerable<string> AddedIn(Shape? old, Shape own) => old is null ? [own.Name]
         : own.Parts.SelectMany((part, at) => AddedIn(
@@ -74,14 +76,15 @@ internal sealed class ShapeChanges : ITypeChanges
         }
     }
 
-    /// <summary>Ignores the order of properties, and those that the release has added.</summary>
+    /// <summary>Ignores the order of properties, and those that only one of the releases has.</summary>
     private static bool AreSame(JsonElement old, JsonElement own, HashSet<string> added) =>
         old.ValueKind == own.ValueKind && own.ValueKind switch
         {
             JsonValueKind.Undefined => false,
             JsonValueKind.Array => old.GetArrayLength() == own.GetArrayLength()
                 && old.EnumerateArray().Zip(own.EnumerateArray()).All(two => AreSame(two.First, two.Second, added)),
-            JsonValueKind.Object => old.EnumerateObject().All(part => own.TryGetProperty(part.Name, out _))
+            JsonValueKind.Object => old.EnumerateObject()
+                    .All(part => own.TryGetProperty(part.Name, out _) || added.Contains(part.Name))
                 && own.EnumerateObject().All(part => old.TryGetProperty(part.Name, out var earlier)
                     ? AreSame(earlier, part.Value, added)
                     : added.Contains(part.Name)),
@@ -115,10 +118,12 @@ internal sealed class ShapeChanges : ITypeChanges
             return;
         }
 
+        var isCertain = before is null || (HasStableJson(before) && HasStableJson(part));
         _edits.Add(before is null
             ? $"{name} is new, and has no constant default for older data"
-            : $"the default of {name} was {Short(before.Default)}, and is now {Short(part.Default)}");
-        if (part.Default is not null)
+            : $"the default of {name} was {Short(before.Default)}, and is now {Short(part.Default)}"
+                + (isCertain ? "" : " (a converter writes it, so the stored values are not checked)"));
+        if (isCertain && part.Default is not null)
             _search.Add(owner, part, member.Get!, member.Get!(contract.CreateObject!()));
     }
 }

@@ -86,6 +86,15 @@ public sealed class DataProtectionSpecs
         await Seen(shop, elements: 1, 0, 1);
         var login = Protector(shop, 0).Protect("ana");
 
+        // The next key has the new certificate, but the other nodes still use the active one.
+        await shop.Stop();
+        known = [next, former];
+        await shop.Start();
+        await Seen(shop, elements: 1, 0, 1);
+        shop[0].GetRequiredService<IKeyManager>()
+            .CreateNewKey(DateTimeOffset.UtcNow.AddDays(2), DateTimeOffset.UtcNow.AddDays(90));
+        await Seen(shop, elements: 2, 0, 1);
+
         await Restart(next);
         await Wait.Until("the node reports it", () => ProblemOf(shop, 1)?.Contains("cannot decrypt") == true);
 
