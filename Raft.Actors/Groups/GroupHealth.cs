@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Client;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
@@ -99,7 +98,7 @@ internal static class GroupHealth
         group one.Facts(one.Link.Shard is not null) by (Name: one.Link.Shard?.Name ?? one.Name, one.Settings.Node)
         into host
         select new Measurement<long>(
-            HostHealth.Of(HealthProbe.Ready, [.. host]).Status == HealthStatus.Unhealthy ? 0 : 1,
+            HostHealth.Of(HealthProbe.Ready, [.. host]).Status == HealthLevel.Unhealthy ? 0 : 1,
             new("group", host.Key.Name), new("node", host.Key.Node.Value));
 
     private static IEnumerable<Measurement<long>> Measure() =>

@@ -8,11 +8,18 @@ internal static class NodeChecks
 {
     private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(2);
 
+    public static HealthCheckResult ResultOf(HealthProbe probe, params IReadOnlyList<HealthFacts> nodes)
+    {
+        var (status, why, codes) = HostHealth.Of(probe, nodes);
+        var data = codes is [] ? null : new Dictionary<string, object> { ["problems"] = codes };
+        return new((HealthStatus)status, why, data: data);
+    }
+
     public static HealthCheckResult Live(RaftGroup? group) =>
-        HostHealth.Of(HealthProbe.Live, group is null ? [] : [group.Facts(asShard: false)]);
+        ResultOf(HealthProbe.Live, group is null ? [] : [group.Facts(asShard: false)]);
 
     public static HealthCheckResult Ready(RaftGroup? group) =>
-        HostHealth.Of(HealthProbe.Ready, group is null ? [] : [group.Facts(asShard: false)]);
+        ResultOf(HealthProbe.Ready, group is null ? [] : [group.Facts(asShard: false)]);
 
     /// <summary>The check <c>serving</c> of the group, the journal or the set with a name.</summary>
     public static Task<HealthCheckResult> Serving(RaftGroupsExtension? groups, string name) =>
@@ -24,7 +31,7 @@ internal static class NodeChecks
     public static async Task<HealthCheckResult> Of(
         HealthProbe probe, IReadOnlyList<RaftGroup>? groups, bool asShards = true)
     {
-        return HostHealth.Of(probe, await Task.WhenAll((groups ?? []).Select(Collect)).ConfigureAwait(false));
+        return ResultOf(probe, await Task.WhenAll((groups ?? []).Select(Collect)).ConfigureAwait(false));
 
         async Task<HealthFacts> Collect(RaftGroup group)
         {

@@ -64,7 +64,7 @@ public static class RaftPersistenceHosting
     }
 
     private static Task<HealthCheckResult> Live(ActorSystem system, string id) =>
-        Task.FromResult(HostHealth.Of(HealthProbe.Live, FactsOf(RaftPersistence.Get(system, id))));
+        Task.FromResult(NodeChecks.ResultOf(HealthProbe.Live, FactsOf(RaftPersistence.Get(system, id))));
 
     private static async Task<HealthCheckResult> Ready(ActorSystem system, string id, CancellationToken cancel)
     {
@@ -73,7 +73,7 @@ public static class RaftPersistenceHosting
         if (HostHealth.WhyNotReady(own.Node, own.Problems) is null
             && await journal.TryRead(cancel).ConfigureAwait(false) is var (code, text))
             own = own with { Problems = [new(new(code, own.Node, text), "", null), .. own.Problems] };
-        return HostHealth.Of(HealthProbe.Ready, own);
+        return NodeChecks.ResultOf(HealthProbe.Ready, own);
     }
 
     private static HealthFacts FactsOf(RaftPersistence journal) =>

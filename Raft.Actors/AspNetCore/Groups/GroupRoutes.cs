@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
@@ -106,7 +105,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             ["leader"] = (placed?.Leader ?? role?.Leader)?.Value,
             ["members"] = (placed?.Members ?? group.Link.Members)?.Members.Count ?? 0,
             ["health"] = health.Status.ToString().ToLowerInvariant(),
-            ["problem"] = isAdmin && health.Status != HealthStatus.Healthy ? health.Description : null,
+            ["problem"] = isAdmin && health.Status != HealthLevel.Healthy ? health.Description : null,
             ["problems"] = JsonSerializer.SerializeToNode(
                 GroupProblemBody.Of(problems, isAdmin), AdminJson.Bodies.IReadOnlyListGroupProblemBody),
         };

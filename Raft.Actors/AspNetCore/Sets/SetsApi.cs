@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
@@ -69,8 +68,8 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
 
     private string? WhyNotReady() =>
         Shards.Select(one => groups.Find(one.Group)?.Facts(asShard: true)).OfType<HealthFacts>().ToList()
-            is [var any, ..] all && HostHealth.Of(HealthProbe.Ready, all) is { Status: HealthStatus.Unhealthy } verdict
-            ? $"{any.Node} is not ready: {string.Join(", ", (string[])verdict.Data["problems"])}"
+            is [var any, ..] all && HostHealth.Of(HealthProbe.Ready, all) is { Status: HealthLevel.Unhealthy } verdict
+            ? $"{any.Node} is not ready: {string.Join(", ", verdict.Codes)}"
             : null;
 
     private async Task Placement(HttpContext context)

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Protocol;
 using Raft.Specs.Tools.Fixtures;
 
@@ -78,7 +77,7 @@ public sealed class HealthPageSpecs
             Health, "set", ["one shard, while the others work", "code", "`live`", "`ready`", "`ready`, if strict"],
             from row in rows
             let shards = new HealthFacts[] { row.Facts with { Shard = "bank-1" }, new(Self, [], Shard: "bank-2") }
-            let code = ((string[])HostHealth.Of(HealthProbe.Ready, shards).Data["problems"]).Single()
+            let code = HostHealth.Of(HealthProbe.Ready, shards).Codes.Single()
             select new[]
             {
                 row.Situation, $"`{code}`", Verdict(HealthProbe.Live, shards), Verdict(HealthProbe.Ready, shards),
@@ -100,7 +99,7 @@ public sealed class HealthPageSpecs
         foreach (var table in from cells in written
                               let facts = With(ProblemCodes.Find(cells[1].Trim('`'))!.Value)
                               group new[] { cells[1], facts.Problems[0].Severity, cells[3], cells[4] }
-                                  by HostHealth.Of(HealthProbe.Ready, facts).Status == HealthStatus.Unhealthy)
+                                  by HostHealth.Of(HealthProbe.Ready, facts).Status == HealthLevel.Unhealthy)
             Expect(Troubleshooting, table.Key ? "unready" : "ready", ["code", "severity", "meaning", "cure"], table);
     }
 

@@ -1,14 +1,18 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
+using static Raft.Actors.Protocol.HealthLevel;
 
 namespace Raft.Actors.Protocol;
 
 /// <summary>The questions that a host answers about its health. They are the tags of its health checks.</summary>
 internal enum HealthProbe { Live, Ready, Serving }
 
+/// <summary>The answers, with the names and numbers that .NET's health checks give them.</summary>
+internal enum HealthLevel { Unhealthy, Degraded, Healthy }
+
+/// <summary>An answer, and its reasons as text and as problem codes.</summary>
+internal readonly record struct HealthVerdict(HealthLevel Status, string? Description, string[] Codes);
+
 /// <summary>
-/// Decides a host's health. Probes, <c>raft status</c>, metrics and the simulation only collect the facts for it. The
-/// reasons of a verdict are the problem codes in its <c>Data["problems"]</c>.
+/// Decides a host's health. Probes, <c>raft status</c>, metrics and the simulation only collect the facts for it.
 /// </summary>
 internal static class HostHealth
 {
@@ -21,10 +25,10 @@ internal static class HostHealth
     /// The verdict on one group, or on all shards of a set. A problem of some shards only degrades a host: a command
     /// that throws or blocks does so on each host, and the other shards must not lose their traffic for that.
     /// </summary>
-    public static HealthCheckResult Of(HealthProbe probe, params IReadOnlyList<HealthFacts> nodes)
+    public static HealthVerdict Of(HealthProbe probe, params IReadOnlyList<HealthFacts> nodes)
     {
         if (nodes.Count == 0)
-            return new(Unhealthy, "the node has not started", data: DataOf([ProblemCode.Starting]));
+            return new(Unhealthy, "the node has not started", [ProblemCode.Starting.Name()]);
         var unwell = (from node in nodes
                       let verdict = OfNode(probe, node)
                       where verdict.Status != Healthy
@@ -41,14 +45,14 @@ internal static class HostHealth
             .Prepend($"{nodes.Count - unwell.Count} of {nodes.Count} shards are healthy"));
         var codes = unwell.SelectMany(
             one => one.Node.Problems.Select(problem => problem.Code).DefaultIfEmpty(ProblemCode.NoLeader));
-        return new(status, why, data: status == Healthy ? null : DataOf(codes));
+        return new(status, why, [.. codes.Distinct().Select(code => code.Name())]);
     }
 
     /// <summary>Why a node is not ready and what to do, without text that quotes the state; or null.</summary>
     public static string? WhyNotReady(NodeId node, IReadOnlyList<GroupProblem> problems) =>
         Of(HealthProbe.Ready, new HealthFacts(node, problems)) is { Status: Unhealthy } no ? no.Description : null;
 
-    private static (HealthStatus Status, string? Why) OfNode(HealthProbe probe, HealthFacts node)
+    private static (HealthLevel Status, string? Why) OfNode(HealthProbe probe, HealthFacts node)
     {
         var problems = node.Problems.Where(one => probe == HealthProbe.Ready || !one.Code.HaltsRollout()).ToList();
         var all = problems.Count == 0 ? null : string.Join("; ", problems.Take(MostDescribed).Select(one =>
@@ -107,7 +111,4 @@ internal static class HostHealth
                 && (node.IsHanging ? node.OthersServe : !serving.IsStalled),
         };
     }
-
-    private static Dictionary<string, object> DataOf(IEnumerable<ProblemCode> codes) =>
-        new() { ["problems"] = codes.Distinct().Select(code => code.Name()).ToArray() };
 }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Autopilot;
 using Raft.Actors.Consensus;
 using Raft.Actors.Placement;
@@ -66,7 +65,7 @@ internal sealed class PlacedProcess
     /// <summary>The description of its check <c>ready</c> if that fails, or null.</summary>
     public string? WhyNotReady() =>
         HostHealth.Of(HealthProbe.Ready, IsUp ? [.. Replicas.Select(one => one.Facts())] : [])
-            is { Status: HealthStatus.Unhealthy } verdict ? verdict.Description : null;
+            is { Status: HealthLevel.Unhealthy } verdict ? verdict.Description : null;
 
     public void Boot()
     {
