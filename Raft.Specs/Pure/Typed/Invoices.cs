@@ -14,8 +14,8 @@ public static class Invoices
 
     public static RaftMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
 
-    public static RaftMachine Of<TInvoice>()
-        where TInvoice : notnull, new() => new Holder<TInvoice>();
+    public static RaftMachine Of<TState>(TState state)
+        where TState : notnull => new Holder<TState>(state);
 
     public static RaftMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
 
@@ -43,8 +43,8 @@ public static class Invoices
 
     public sealed record Book<T>(ImmutableArray<int> Unused, RaftMap<int, (int, T)> All);
 
-    private sealed class Holder<TState>() : RaftMachine<TState>(new())
-        where TState : notnull, new();
+    private sealed class Holder<TState>(TState state) : RaftMachine<TState>(state)
+        where TState : notnull;
 
     private sealed class Machine<TInvoice, TBill> : RaftMachine<Book<TInvoice>>
         where TBill : IBill

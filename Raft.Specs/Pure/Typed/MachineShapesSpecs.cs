@@ -34,35 +34,42 @@ public sealed class MachineShapesSpecs
     [Fact]
     public void A_default_is_not_edited_by_an_added_or_moved_member_of_its_type_or_by_their_rollback()
     {
-        var stored = Invoices.Of<Boxed<Size>>().Versions.DescribeTypes()!;
+        var stored = Invoices.Of(new Boxed<Size>()).Versions.DescribeTypes()!;
 
-        var changes = Invoices.Of<Boxed<ScaledSize>>().Versions.ChangesSince(stored)!;
+        var changes = Invoices.Of(new Boxed<ScaledSize>()).Versions.ChangesSince(stored)!;
 
         Assert.Equal((null, "ScaledSize.Scale"), (changes.Edits, changes.Additions));
-        Assert.Null(Invoices.Of<Boxed<Size>>().Versions.ChangesSince(
-            Invoices.Of<Boxed<ScaledSize>>().Versions.DescribeTypes()!));
+        Assert.Null(Invoices.Of(new Boxed<Size>()).Versions.ChangesSince(
+            Invoices.Of(new Boxed<ScaledSize>()).Versions.DescribeTypes()!));
     }
 
     [Fact]
     public void Other_JSON_from_a_converter_is_named_but_proves_no_changed_value()
     {
-        var stored = Invoices.Of<Member>().Versions.DescribeTypes()!;
+        var stored = Invoices.Of(new Member()).Versions.DescribeTypes()!;
 
-        var changes = Invoices.Of<MemberInAnotherProcess>().Versions.ChangesSince(stored)!;
+        var changes = Invoices.Of(new MemberInAnotherProcess()).Versions.ChangesSince(stored)!;
 
         Assert.Contains("a converter writes it", changes.Edits);
         Assert.False(changes.Capture([])());
     }
 
+    [Fact]
+    public void A_renamed_member_hides_no_edit_of_a_default()
+    {
+        var stored = Invoices.Of(new Boxed<Size>()).Versions.DescribeTypes()!;
+
+        Assert.Contains("the default of", Invoices.Of(new Boxed<RenamedSize>()).Versions.ChangesSince(stored)!.Edits);
+    }
+
+    private readonly record struct RenamedSize(int Width, int Depth = 2);
+
     private readonly record struct Size(int Width, int Height);
 
     private readonly record struct ScaledSize(int Height, int Width, [Since(3)] int Scale = 1);
 
-    private sealed record Boxed<T>
-        where T : struct
-    {
-        [Since(2)] public T Size { get; init; }
-    }
+    private sealed record Boxed<T>([Since(2)] T Size = default)
+        where T : struct;
 
     private sealed record Member
     {

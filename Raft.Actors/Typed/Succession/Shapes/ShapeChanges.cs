@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Raft.Actors.Machines;
 
 /// <summary>
@@ -52,60 +50,24 @@ internal sealed class ShapeChanges : ITypeChanges
     private static string Short(string? json) =>
         json is { Length: > LongestValue } ? $"{json[..LongestValue]}…" : json ?? "none";
 
-    private static bool IsEdited(Shape before, Shape own) => before.Default != own.Default
-        && (before.Default is null || own.Default is null
-            || !AreSame(Parse(before.Default), Parse(own.Default), [.. AddedIn(before, own), .. AddedIn(own, before)]));
-
-    /// <summary>A converter can write one value in many ways, for example with a nonce or in a hash's order.</summary>
-    private static bool HasStableJson(Shape own) => own.Flatten().All(part => part.Kind != ShapeKind.Opaque);
-
-    private static IEnumerable<string> AddedIn(Shape? old, Shape own) => old is null ? [own.Name]
-        : own.Parts.SelectMany((part, at) => AddedIn(
-            own.Kind == ShapeKind.Collection ? old.Parts.ElementAtOrDefault(at) : old.Find(part.Name, part.IsChoice),
-            part));
-
-    private static JsonElement Parse(string json)
-    {
-        try
-        {
-            return JsonElement.Parse(json);
-        }
-        catch (JsonException)
-        {
-            return default;
-        }
-    }
-
-    /// <summary>Ignores the order of properties, and those that only one of the releases has.</summary>
-    private static bool AreSame(JsonElement old, JsonElement own, HashSet<string> added) =>
-        old.ValueKind == own.ValueKind && own.ValueKind switch
-        {
-            JsonValueKind.Undefined => false,
-            JsonValueKind.Array => old.GetArrayLength() == own.GetArrayLength()
-                && old.EnumerateArray().Zip(own.EnumerateArray()).All(two => AreSame(two.First, two.Second, added)),
-            JsonValueKind.Object => old.EnumerateObject()
-                    .All(part => own.TryGetProperty(part.Name, out _) || added.Contains(part.Name))
-                && own.EnumerateObject().All(part => old.TryGetProperty(part.Name, out var earlier)
-                    ? AreSame(earlier, part.Value, added)
-                    : added.Contains(part.Name)),
-            _ => old.GetRawText() == own.GetRawText(),
-        };
-
-    private void Compare(Shape? old, Shape own)
+    private void Compare(Shape? old, Shape own, DefaultComparison? parent = null)
     {
         if (old?.Kind != own.Kind)
             return;
+        var defaults = new DefaultComparison(old, own, parent);
         foreach (var (at, part) in own.Parts.Index())
         {
             var isItem = own.Kind == ShapeKind.Collection;
             var before = isItem ? old.Parts.ElementAtOrDefault(at) : old.Find(part.Name, part.IsChoice);
-            if (!isItem && !part.IsChoice && (before is null || (before.Since > 1 && IsEdited(before, part))))
-                Add(own.Source!, before, part);
-            Compare(before, part);
+            var change = isItem || part.IsChoice || before?.Since <= 1 ? DefaultChange.None
+                : before is null ? DefaultChange.Certain : defaults.Of(before, part);
+            if (change != DefaultChange.None)
+                Add(own.Source!, before, part, change == DefaultChange.Certain);
+            Compare(before, part, defaults);
         }
     }
 
-    private void Add(Type owner, Shape? before, Shape part)
+    private void Add(Type owner, Shape? before, Shape part, bool isCertain)
     {
         var contract = _versions.Current.Core.Handlers.Bytes.Format!.ContractOf(owner);
         var member = contract.Properties.First(one => one.Name == part.Name);
@@ -118,11 +80,10 @@ internal sealed class ShapeChanges : ITypeChanges
             return;
         }
 
-        var isCertain = before is null || (HasStableJson(before) && HasStableJson(part));
         _edits.Add(before is null
             ? $"{name} is new, and has no constant default for older data"
             : $"the default of {name} was {Short(before.Default)}, and is now {Short(part.Default)}"
-                + (isCertain ? "" : " (a converter writes it, so the stored values are not checked)"));
+                + (isCertain ? "" : " (a converter writes it, so no value is checked; ignore this if it varies)"));
         if (isCertain && part.Default is not null)
             _search.Add(owner, part, member.Get!, member.Get!(contract.CreateObject!()));
     }
