@@ -40,6 +40,7 @@ internal sealed class SnapshotHealth(
                 Detail = failure.GetBaseException().Message,
                 Advice = "Do not restart a node whose snapshots were deleted: replace its disk while a majority runs. "
                     + "Otherwise free space on the disk, or repair it. Then try again, with this node among --nodes:",
+                LeadsToCommand = true,
             };
         if (images.FreeBytes is not { } free)
             yield break;
