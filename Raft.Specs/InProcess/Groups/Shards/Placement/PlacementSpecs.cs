@@ -87,7 +87,7 @@ public sealed class PlacementSpecs
         await bank.Balances(host: 2);
         var health = await NodeChecks.Of(HealthProbe.Ready, bank.ShardsOf(2).Groups);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.StartsWith("This host has started empty", health.Description);
+        Assert.Contains("awaits-rebuild", (string[])health.Data["problems"]);
 
         bank.Settings["autopilot:stabilisation"] = "1s";
         foreach (var host in (int[])[2, 1, 0])
