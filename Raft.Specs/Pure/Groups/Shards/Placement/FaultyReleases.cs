@@ -78,8 +78,13 @@ internal sealed class FaultyReleases(PlacedWorld world, PlacedChecks checks, Clu
         hosts.ForEach(host => host.Shutdown());
         hosts.ForEach(host => Install(host, new() { [shard] = new(FailsOnSnapshots: true, _ => true) }));
         hosts.ForEach(host => host.Boot());
-        hosts.ForEach(host => world.Await($"{host.Id} to be ready beside the failed shard", host.WhyNotReady));
+        hosts.ForEach(host => world.Await(
+            $"{host.Id} to be ready beside the failed shard", () => hosts.Exists(Works) ? null : host.WhyNotReady()));
         RollBack(hosts);
+
+        // A voter's data may lack what the release fails on. That looks like a rollout, which the others rightly halt.
+        bool Works(PlacedProcess host) => host.Replicas[shard].Server is { IsRunning: true } server
+            && IsVoter(host, shard) && server.Node.Replica.HasReplayed;
     });
 
     private Dictionary<int, MachineDefect> FailsOnStoredData()

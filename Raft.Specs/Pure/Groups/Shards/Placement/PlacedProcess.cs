@@ -142,7 +142,7 @@ internal sealed class PlacedProcess
     public void Retire()
     {
         Wipe();
-        IsSpare = true;
+        (IsSpare, Cluster) = (true, 0);         // its successor joins the others, even if this one had restarted alone
     }
 
     /// <summary>The whole process stands still, with what it has believed.</summary>
