@@ -62,6 +62,36 @@ public sealed class MachineShapesSpecs
         Assert.Contains("the default of", Invoices.Of(new Boxed<RenamedSize>()).Versions.ChangesSince(stored)!.Edits);
     }
 
+    [Fact]
+    public void An_edit_is_certain_in_a_quoted_number_and_deep_in_a_recursive_default()
+    {
+        Assert.True(IsMisread(new Quoted19(), new Quoted21()));
+        Assert.True(IsMisread(new Chained19(), new Chained21()));
+
+        static bool IsMisread<TOld, TNew>(TOld old, TNew next)
+            where TOld : notnull
+            where TNew : notnull =>
+            Invoices.Of(next).Versions.ChangesSince(Invoices.Of(old).Versions.DescribeTypes()!)!.Capture([])();
+    }
+
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString)]
+    private sealed record Quoted19([Since(2)] int Vat = 19);
+
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString)]
+    private sealed record Quoted21([Since(2)] int Vat = 21);
+
+    private sealed record Link(int Vat, Link? Next);
+
+    private sealed record Chained19
+    {
+        [Since(2)] public Link Rates { get; init; } = new(7, new(19, null));
+    }
+
+    private sealed record Chained21
+    {
+        [Since(2)] public Link Rates { get; init; } = new(7, new(21, null));
+    }
+
     private readonly record struct RenamedSize(int Width, int Depth = 2);
 
     private readonly record struct Size(int Width, int Height);

@@ -35,6 +35,7 @@ public sealed class EditedDefaultSpecs
     [InlineData(7, false, false)]
     [InlineData(7, false, true)]
     [InlineData(21, true, true)]
+    [InlineData(21, false, true)]
     public void Without_a_value_that_reads_differently_it_only_warns_once(int vat, bool isLater, bool hasSnapshot)
     {
         using var rollout = Billed(new(vat, isLater), hasSnapshot, Stops);
