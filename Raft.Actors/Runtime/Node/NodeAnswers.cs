@@ -17,12 +17,12 @@ internal sealed class NodeAnswers
     private readonly OutgoingAnswers _outgoing;
     private readonly SharedMessages<IActorRef, ClientReturn> _shared;
 
-    public NodeAnswers(IActorRef node, NodeSetup setup, Transport transport, Bundles bundles)
+    public NodeAnswers(IActorRef node, NodeSetup setup, Transport transport, HostWindows windows)
     {
         (_node, _clock) = (node, setup.Clock);
         _envelopeBytes = caller => transport.EnvelopeBytes(node, (IActorRef)caller);
         _outgoing = new OutgoingAnswers(transport.Outgoing, transport.FrameBytes, setup.Random);
-        _tell = (to, answer) => bundles.Send(setup.Group, to, answer, node);
+        _tell = (to, answer) => windows.Send(setup.Group, to, answer, node);
         _shared = new((to, answers) => _tell(to, ReturnBatch.Of(answers)));
     }
 
@@ -38,7 +38,7 @@ internal sealed class NodeAnswers
         return null;
     }
 
-    public void Fetch(IActorRef who, FetchPart fetch) => who.Tell(_outgoing.Fetch(who, fetch, _clock()), _node);
+    public void Fetch(IActorRef who, FetchPart fetch) => _tell(who, _outgoing.Fetch(who, fetch, _clock()));
 
     public void Release(IActorRef who, ReleaseAnswer release) => _outgoing.Release(who, release);
 

@@ -46,7 +46,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         SnapshotPluginId = setup.Settings.SnapshotPluginId;
         _outlet = new NodePublisher(setup, Context, BecomeRole);
         _telemetry = new NodeTelemetry(setup, Context.GetLogger(), _outlet);
-        (_answers, _relays) = (new(Self, setup, _transport, _bundles), new(Context, setup.Clock));
+        _answers = new(Self, setup, _transport, HostWindows.Of(Context.System));
+        _relays = new(Context, setup.Clock);
         _forwarded = new((to, calls) => _setup.Peers.Send(to.Leader, CallBatch.Of(calls), to.Caller));
         _shortTimer = (_ownTimers ?? setup.ShortTimers).CreateTimer(
             self => ((IActorRef)self!).Tell(Due.Instance, ActorRefs.NoSender), Self, Never, Never);

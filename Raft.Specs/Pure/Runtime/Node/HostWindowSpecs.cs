@@ -43,7 +43,8 @@ public sealed class HostWindowSpecs
     public void A_small_batch_goes_first_and_a_new_term_replaces_what_waits()
     {
         var (sent, probes) = (new List<(string, long)>(), 0L);
-        var window = new HostWindow<string>((group, one) => sent.Add((group, one.Message.Term)), () => ++probes);
+        var window = new HostWindow<string>(
+            (group, one) => sent.Add((group, ((PeerEnvelope)one).Message.Term)), () => ++probes);
         window.Send("large", Append(0, 1_000_000), default);
         window.Send("large", Append(1, 1_000_000), default);
         window.Send("large", Append(1, 1_000_000, term: 2), default);
@@ -52,6 +53,28 @@ public sealed class HostWindowSpecs
         window.Confirmed(probes, TimeSpan.FromSeconds(1));
 
         Assert.Equal([("large", 1), ("small", 1), ("large", 2)], sent);
+    }
+
+    [Fact]
+    public void The_data_of_clients_shares_the_budget_in_order_and_heartbeats_pass_it()
+    {
+        var (sent, probes, heartbeat) = (new List<object>(), 0L, Append(0, 0));
+        var window = new HostWindow<string>((_, one) => sent.Add(one), () => ++probes);
+        var call = new ClientCall(1, new ClientCommand(Link.Batch), 0);
+        var answer = new ClientReturn(1, new ReadAnswer.Value(Link.Batch, 1));
+        object[] data =
+            [call, new CallBatch([call]), answer, new ReturnBatch([answer]), new AnswerPart(1, 0, Link.Batch), call];
+
+        window.Send("leader", Append(0, 1_000_000), default);
+        sent.Clear();
+        Array.ForEach(data, one => window.Send("client", one, default));
+        window.Send("leader", heartbeat, default);
+
+        for (var passed = 0; passed <= data.Length; passed++)
+        {
+            Assert.Equal([heartbeat, .. data[..passed]], sent);
+            window.Confirmed(probes, TimeSpan.FromSeconds(10 * (passed + 1)));
+        }
     }
 
     private static PeerEnvelope Append(long after, int bytes, long term = 1)
@@ -82,7 +105,7 @@ public sealed class HostWindowSpecs
 
         public double LongestSilenceMs { get; private set; }
 
-        private HostWindow<int> Window => field ??= new(Transmit, Probe);
+        private HostWindow<int> Window => field ??= new((group, one) => Transmit(group, (PeerEnvelope)one), Probe);
 
         private TimeSpan Now => TimeSpan.FromMilliseconds(_nowMs);
 

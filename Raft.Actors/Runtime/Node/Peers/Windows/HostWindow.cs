@@ -3,13 +3,14 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// Holds back the entries and snapshots of all groups while the <see cref="LinkBudget"/> of their host is used up. Once
-/// Akka.Remote has a message, nothing can overtake it. Here the heartbeats can, and the groups get equal shares.
+/// Holds back the entries, snapshots, requests and responses of all groups while the <see cref="LinkBudget"/> of their
+/// host is used up. Once Akka.Remote has a message, nothing can overtake it. Here the heartbeats can, and the routes
+/// get equal shares.
 /// </summary>
-/// <typeparam name="TRoute">Identifies a leader and its follower.</typeparam>
+/// <typeparam name="TRoute">A leader and its follower, or else a client and a node.</typeparam>
 /// <param name="send">Passes a message on.</param>
 /// <param name="probe">Sends a probe behind all messages so far, and returns its number.</param>
-internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func<long> probe)
+internal sealed class HostWindow<TRoute>(Action<TRoute, object> send, Func<long> probe)
     where TRoute : notnull
 {
     // A leader's own window keeps a lane shorter. A message above the limit is lost, and Raft sends it again.
@@ -25,21 +26,21 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
     private readonly PriorityQueue<TRoute, long> _turns = new();
     private long _place;
 
-    /// <summary>Sends or holds an <see cref="AppendEntries"/> or an <see cref="InstallSnapshot"/>.</summary>
-    public void Send(TRoute route, PeerEnvelope envelope, TimeSpan now)
+    /// <summary>Sends or holds a message. A route has either envelopes, or the messages of a client.</summary>
+    public void Send(TRoute route, object message, TimeSpan now)
     {
-        var bytes = BytesOf(envelope);
+        var bytes = BytesOf(message);
         if (_lanes.TryGetValue(route, out var lane))
-            Hold(route, lane, envelope, now);
+            Hold(route, lane, message, now);
         else if (bytes == 0 || _budget.HasRoom)
-            Pass(route, envelope, bytes, now);
+            Pass(route, message, bytes, now);
         else
         {
-            _lanes[route] = new Lane { Held = { envelope }, SentAt = now };
+            _lanes[route] = new Lane { Held = { message }, SentAt = now };
             _turns.Enqueue(route, _place + bytes);
         }
 
-        ProbeIfDue(now);                        // leaders keep sending heartbeats, so a lost probe needs no timer
+        ProbeIfDue(now);                        // heartbeats and retries follow, so a lost probe needs no timer
     }
 
     /// <summary>Takes the response to a probe, and sends what now has room.</summary>
@@ -65,13 +66,23 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
         }
     }
 
-    private static long BytesOf(PeerEnvelope envelope)
+    private static long BytesOf(object message) => message switch
     {
-        if (envelope.Message is not AppendEntries { Entries: var entries })
-            return ((InstallSnapshot)envelope.Message).Data.Length;
+        PeerEnvelope { Message: AppendEntries append } => Sum(append.Entries, entry => entry.SizeBytes),
+        PeerEnvelope { Message: InstallSnapshot chunk } => chunk.Data.Length,
+        ClientCall call => call.PayloadBytes(),
+        ClientReturn answer => answer.PayloadBytes() ?? 0,
+        CallBatch batch => Sum(batch.Calls, BytesOf),
+        ReturnBatch batch => Sum(batch.Returns, BytesOf),
+        AnswerPart part => part.Data.Length,
+        _ => 0,
+    };
+
+    private static long Sum<T>(IReadOnlyList<T> items, Func<T, long> bytesOf)
+    {
         var bytes = 0L;
-        for (var i = 0; i < entries.Count; i++)
-            bytes += entries[i].SizeBytes;
+        for (var i = 0; i < items.Count; i++)
+            bytes += bytesOf(items[i]);
         return bytes;
     }
 
@@ -81,7 +92,7 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
     /// </summary>
     private static AppendEntries HeartbeatBefore(Lane lane, AppendEntries latest)
     {
-        var first = lane.Held.Select(one => one.Message).OfType<AppendEntries>().FirstOrDefault(latest);
+        var first = lane.Held.Select(one => ((PeerEnvelope)one).Message).OfType<AppendEntries>().FirstOrDefault(latest);
         return latest with
         {
             Entries = [],
@@ -91,14 +102,14 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
         };
     }
 
-    private void Hold(TRoute route, Lane lane, PeerEnvelope envelope, TimeSpan now)
+    private void Hold(TRoute route, Lane lane, object message, TimeSpan now)
     {
         var held = lane.Held;
-        if (held[0].Message.Term != envelope.Message.Term)
+        if ((held[0] as PeerEnvelope)?.Message.Term != (message as PeerEnvelope)?.Message.Term)
             held.Clear();
-        if (envelope.Message is AppendEntries append)
+        if (message is PeerEnvelope { Message: AppendEntries append } envelope)
         {
-            held.RemoveAll(one => one.Message is AppendEntries { Entries.Count: 0 });
+            held.RemoveAll(one => one is PeerEnvelope { Message: AppendEntries { Entries.Count: 0 } });
             if (now - lane.SentAt >= ShortWait)
             {
                 lane.SentAt = now;
@@ -107,15 +118,15 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
         }
 
         if (held.Count < MostInLane)
-            held.Add(envelope);
+            held.Add(message);
     }
 
-    private void Pass(TRoute route, PeerEnvelope envelope, long bytes, TimeSpan now)
+    private void Pass(TRoute route, object message, long bytes, TimeSpan now)
     {
         if (_budget.BeginsAnew(bytes, now))
             _budget.Probed(probe(), now);
         _budget.Sent(bytes);
-        send(route, envelope);
+        send(route, message);
     }
 
     private void ProbeIfDue(TimeSpan now)
@@ -124,10 +135,10 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, PeerEnvelope> send, Func
             _budget.Probed(probe(), now);
     }
 
-    /// <summary>The messages that wait for one follower, in order. There is at least one.</summary>
+    /// <summary>The messages that wait on one route, in order. There is at least one.</summary>
     private sealed class Lane
     {
-        public List<PeerEnvelope> Held { get; } = [];
+        public List<object> Held { get; } = [];
 
         public TimeSpan SentAt { get; set; }
     }

@@ -32,17 +32,18 @@ internal sealed class HostWindows : IExtension
 
     public static HostWindows Of(ActorSystem system) => Provider.Instance.Apply(system);
 
-    /// <summary>Sends a message to a node of a group. Entries and snapshots may have to wait.</summary>
+    /// <summary>Sends a message to a node of a group, or to its caller. One with data may have to wait.</summary>
     public void Send(string group, IActorRef to, object message, IActorRef sender)
     {
-        if (message is PeerEnvelope { Message: AppendEntries or InstallSnapshot } envelope && to.IsRemote())
+        if (to.IsRemote() && message is PeerEnvelope { Message: AppendEntries or InstallSnapshot }
+            or ClientCall or CallBatch or ClientReturn or ReturnBatch or AnswerPart)
             _hosts.GetOrAdd(to.Path.Address, static (address, all) => new(all, address), this)
-                .Send(new(group, to, sender), envelope);
+                .Send(new(group, to, sender, message is PeerEnvelope), message);
         else
             _bundles.Send(group, to, message, sender);
     }
 
-    private readonly record struct Route(string Group, IActorRef To, IActorRef Sender);
+    private readonly record struct Route(string Group, IActorRef To, IActorRef Sender, bool IsOfLeader = false);
 
     private sealed class Host
     {
@@ -57,13 +58,13 @@ internal sealed class HostWindows : IExtension
             // That actor needs no thread of the pool. If the host lacks it, Akka responds in its place.
             var reader = all._system.Provider.ResolveActorRef($"{address}/system/{BundleReader.Name}");
             (_all, _probeRoute) = (all, new("", reader, all._listener));
-            _window = new((route, envelope) => _released.Enqueue((route, envelope)), Probe);
+            _window = new((route, message) => _released.Enqueue((route, message)), Probe);
         }
 
-        public void Send(Route route, PeerEnvelope envelope)
+        public void Send(Route route, object message)
         {
             lock (_released)
-                _window.Send(route, envelope, _all.Now);
+                _window.Send(route, message, _all.Now);
             SendReleased();
         }
 
@@ -84,7 +85,7 @@ internal sealed class HostWindows : IExtension
         /// <summary>One thread at a time keeps the order. It holds no lock, as Akka.Remote may run on it.</summary>
         private void SendReleased()
         {
-            while (Take() is var ((group, to, sender), message))
+            while (Take() is var ((group, to, sender, _), message))
             {
                 try
                 {
