@@ -13,6 +13,10 @@ internal static class CheckedFiles
 {
     private const int SystemFunctions = 16;
     private const int MainFile = 0x100, LogFile = 0x80000;      // SQLITE_OPEN_MAIN_DB, SQLITE_OPEN_WAL
+    private const int NormalSync = 2;                           // SQLITE_SYNC_NORMAL
+
+    /// <summary>A commit of scattered rows can write a gigabyte: see <see cref="SyncedInSteps"/>.</summary>
+    private const int SyncEveryBytes = 8 << 20;
 
     private static readonly ConcurrentDictionary<nint, OpenFile> Files = new();
     private static readonly ConcurrentDictionary<nint, Lazy<FileMethods>> Tables = new();
@@ -33,6 +37,9 @@ internal static class CheckedFiles
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int OpenCall(nint system, nint name, nint file, int flags, nint flagsOut);
 
+    /// <summary>Whether pages are checked: see <see cref="Connect"/>.</summary>
+    public static bool IsAvailable => Native.Value is not null;
+
     /// <summary>
     /// Opens a connection. If the application has chosen another SQLite, and that hides its functions, the pages are
     /// not checked.
@@ -52,6 +59,7 @@ internal static class CheckedFiles
 
     private static Library? Register()
     {
+        Batteries_V2.Init();
         if (SqliteFunctions.OfProcess() is not { } sqlite)
             return null;
         var usual = sqlite.FindSystem(0);
@@ -121,7 +129,15 @@ internal static class CheckedFiles
 
     private static int Write(nint file, nint bytes, int length, long offset)
     {
-        var (usual, _, pages) = Files[file];
+        var open = Files[file];
+        var (usual, _, pages) = open;
+        if ((open.UnsyncedBytes += length) > SyncEveryBytes)
+        {
+            open.UnsyncedBytes = 0;
+            if (usual.Sync(file, NormalSync) is not raw.SQLITE_OK and var failed)
+                return failed;
+        }
+
         lock (pages.Writing)
         {
             var code = usual.Write(file, bytes, length, offset);
@@ -150,5 +166,8 @@ internal static class CheckedFiles
 
     private sealed record Library(string Name, nint Usual, OpenCall Open, SqliteFunctions.FindCall DatabaseOf);
 
-    private sealed record OpenFile(FileMethods Usual, DatabaseChecksums Database, PageChecksums Pages);
+    private sealed record OpenFile(FileMethods Usual, DatabaseChecksums Database, PageChecksums Pages)
+    {
+        public long UnsyncedBytes { get; set; }
+    }
 }

@@ -18,8 +18,6 @@ internal sealed class Database : IDisposable
     private readonly string _file;
     private readonly bool _isWritable;
 
-    static Database() => Batteries_V2.Init();
-
     /// <param name="file">The path. The file is created if it does not exist.</param>
     /// <param name="cacheBytes">The memory for pages of the file.</param>
     /// <param name="checksums">Those of the pages. All connections to a file have the same.</param>
@@ -70,11 +68,14 @@ internal sealed class Database : IDisposable
     }
 
     /// <summary>Writes the log into the file and empties it, as far as no view needs it.</summary>
-    public void Checkpoint()
+    /// <returns>Whether no view was in the way.</returns>
+    public bool Checkpoint(bool keepsLog = false)
     {
-        var code = raw.sqlite3_wal_checkpoint_v2(_handle, null, raw.SQLITE_CHECKPOINT_TRUNCATE, out _, out _);
+        var mode = keepsLog ? raw.SQLITE_CHECKPOINT_FULL : raw.SQLITE_CHECKPOINT_TRUNCATE;
+        var code = raw.sqlite3_wal_checkpoint_v2(_handle, null, mode, out _, out _);
         if (code != raw.SQLITE_BUSY)
             Check(code);
+        return code != raw.SQLITE_BUSY;
     }
 
     /// <summary>Throws if a call has failed.</summary>
@@ -95,7 +96,13 @@ internal sealed class Database : IDisposable
     /// <summary>The error for a damaged file.</summary>
     public InvalidDataException DamageOf(string problem) => DamagedFileException.Of(_file, problem);
 
-    public void Dispose() => _handle.Dispose();
+    public void Dispose()
+    {
+        // The last connection would empty the log, and that may be the one of a backup.
+        if (Checksums.NeedLog && !_handle.IsClosed)
+            raw.sqlite3_db_config(_handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+        _handle.Dispose();
+    }
 }
 
 /// <summary>A prepared statement. Its parameters begin with 1, and the columns of a row with 0.</summary>

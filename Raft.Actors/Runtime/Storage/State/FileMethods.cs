@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using static Raft.Actors.Storage.State.SqliteStructures;
 
 namespace Raft.Actors.Storage.State;
@@ -13,6 +14,7 @@ internal sealed class FileMethods
         Table = CopyOf(usual, Words);
         (Close, Read) = (Swap(Table, 1, close), Swap(Table, 2, read));
         (Write, Truncate) = (Swap(Table, 3, write), Swap(Table, 4, truncate));
+        Sync = Marshal.GetDelegateForFunctionPointer<SyncCall>(Marshal.ReadIntPtr(usual, 5 * nint.Size));
     }
 
     public nint Table { get; }
@@ -24,4 +26,6 @@ internal sealed class FileMethods
     public TransferCall Write { get; }
 
     public TruncateCall Truncate { get; }
+
+    public SyncCall Sync { get; }
 }

@@ -2,7 +2,8 @@ namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// The checksums of the pages of one file, in memory: of what was written last, or else of what was read first. A start
-/// reads all pages and verifies their content, so the file needs no room for them, and keeps its format.
+/// loads the <see cref="SavedChecksums"/>, or else reads all pages and verifies their content. Unlike checksums inside
+/// the pages, these also notice a page that has kept its older content.
 /// </summary>
 /// <param name="firstAt">The offset of the first page.</param>
 /// <param name="between">The bytes between two pages.</param>
@@ -18,6 +19,15 @@ internal sealed class PageChecksums(int firstAt, int between)
 
     /// <summary>Held during a write, so that a reader can tell damage from a page that is being replaced.</summary>
     public Lock Writing { get; } = new();
+
+    public uint[] ToArray()
+    {
+        lock (_gate)
+            return [.. _known.Take(_known.FindLastIndex(page => page != Unknown) + 1)];
+    }
+
+    /// <summary>Takes the result of <see cref="ToArray"/>, before the file is opened.</summary>
+    public void Load(uint[] pages) => _known.AddRange(pages);
 
     /// <summary>The offset of the page that has all of a range, or null.</summary>
     public long? PageWith(long offset, int length)
@@ -87,6 +97,17 @@ internal sealed class DatabaseChecksums
 
     /// <summary>Those of its write-ahead log.</summary>
     public PageChecksums Log { get; } = new(LogHeaderBytes + FrameHeaderBytes, FrameHeaderBytes);
+
+    /// <summary>Whether the log has changes that the saved checksums lack, so that the next start needs it.</summary>
+    public bool NeedLog { get; set; }
+
+    public static DatabaseChecksums Of(SavedChecksums? saved)
+    {
+        var checksums = new DatabaseChecksums();
+        checksums.Begin(saved?.PageBytes ?? 0);
+        checksums.Main.Load(saved?.Pages ?? []);
+        return checksums;
+    }
 
     /// <summary>Begins to check. Only one connection may be open.</summary>
     public void Begin(int pageBytes) => Main.PageBytes = Log.PageBytes = pageBytes;

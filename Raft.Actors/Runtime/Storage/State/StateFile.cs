@@ -14,6 +14,9 @@ internal interface IStateFile : IDisposable
     /// </summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     void Verify();
+
+    /// <summary>Calls <see cref="Verify"/>, unless the checksums of all pages are known already.</summary>
+    void VerifyAtStart() => Verify();
 }
 
 /// <summary>
@@ -32,8 +35,31 @@ internal sealed class StateFile : IDisposable
     private const long WriterCacheBytes = 16 << 20;
     private const long LeastUnusedPages = 512;
 
-    private StateFile(Database writer) =>
-        (Writer, Position) = (writer, writer.ReadHead()?.Read7BitEncodedInt64() ?? 0);
+    private readonly string _path;
+    private WriteStamp _stamp;                  // of the last transaction
+    private long _checkpointed;                 // the generation that the last complete checkpoint has ended
+    private bool _knowsAllPages;
+
+    private StateFile(string path, string tables, SavedChecksums? saved)
+    {
+        (_path, Writer) = (path, new Database(path, WriterCacheBytes, DatabaseChecksums.Of(saved)));
+        try
+        {
+            SqliteFile.SetUp(path, PageBytes, Writer.Run);
+            Writer.Run("PRAGMA wal_autocheckpoint = 0");        // Commit empties the log itself
+            Writer.Run($"BEGIN; {tables}; {HeadTable} COMMIT");
+            Writer.Checksums.Begin((int)Writer.Number("PRAGMA page_size"));
+            (Position, _stamp) = (Writer.ReadHead()?.Read7BitEncodedInt64() ?? 0, WriteStamp.Read(Writer));
+            (_checkpointed, _knowsAllPages) = (_stamp.Generation, saved is not null || Position == 0);
+            if (saved is not null && !_stamp.Fits(saved, Position, Writer))
+                throw new InvalidDataException("The saved checksums are outdated.");
+        }
+        catch
+        {
+            Writer.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>The connection that writes. Readers get theirs from <see cref="Database.Another"/>.</summary>
     public Database Writer { get; }
@@ -47,19 +73,32 @@ internal sealed class StateFile : IDisposable
     /// <param name="owner">Creates what owns the file. If it throws, the file is closed.</param>
     public static T Open<T>(string path, string tables, Func<StateFile, T> owner)
     {
-        var writer = new Database(path, WriterCacheBytes, new DatabaseChecksums());
+        var file = Open(path, tables);
         try
         {
-            SqliteFile.SetUp(path, PageBytes, writer.Run);
-            writer.Run("PRAGMA wal_autocheckpoint = 0");        // Commit empties the log itself
-            writer.Run($"BEGIN; {tables}; {HeadTable} COMMIT");
-            writer.Checksums.Begin((int)writer.Number("PRAGMA page_size"));
-            return owner(new StateFile(writer));
+            return owner(file);
         }
         catch
         {
-            writer.Dispose();
+            file.Dispose();
             throw;
+        }
+    }
+
+    /// <inheritdoc cref="IStateFile.VerifyAtStart"/>
+    public void VerifyAtStart(Action verify)
+    {
+        // A start reads a snapshot with the whole state anyway, and can replace a damaged file from it.
+        if (!_knowsAllPages || (_stamp.Since, _stamp.Position) == (0, Position))
+            verify();
+        _knowsAllPages = true;
+        try
+        {
+            Change(() => { });
+        }
+        catch (IOException)
+        {
+            // A node must start on a full disk too. Its next commit saves the checksums.
         }
     }
 
@@ -83,10 +122,10 @@ internal sealed class StateFile : IDisposable
             InvariantViolation.Unless(
                 since == Position,
                 $"the disk has the state at {Position}, and the changes since {since} do not lead from it");
-            InTransaction(() =>
+            Stamped(since, position, () =>
             {
                 writeRows();
-                Writer.WriteHead(writeHead);
+                Writer.WriteRecord(StateRecords.Head, writeHead);
             });
         }
 
@@ -94,18 +133,63 @@ internal sealed class StateFile : IDisposable
         if (IsMostlyUnused())
             Shrink();
         else
-            Writer.Checkpoint();
+            Checkpoint();
         Writer.Run("PRAGMA shrink_memory");     // the caches of many idle groups would add up
     }
 
     /// <summary>Returns all unused space to the file system.</summary>
-    public void Shrink()
-    {
-        Writer.Run("PRAGMA incremental_vacuum");
-        Writer.Checkpoint();
-    }
+    public void Shrink() => Change(() => Writer.Run("PRAGMA incremental_vacuum"));
 
     public void Dispose() => Writer.Dispose();
+
+    private static StateFile Open(string path, string tables)
+    {
+        try
+        {
+            if (CheckedFiles.IsAvailable && SavedChecksums.Read(path) is { } saved)
+                return new(path, tables, saved);
+        }
+        catch (InvalidDataException)
+        {
+            // This proves no damage, because an earlier release may have used the file. The full check decides.
+        }
+
+        DurableFile.Delete(SavedChecksums.PathOf(path));
+        return new(path, tables, null);
+    }
+
+    /// <summary>Changes the file, but not its state.</summary>
+    private void Change(Action write)
+    {
+        if (Position == 0)
+            return;                             // an earlier release would take the stamp for the head
+        Stamped(_stamp.Position == Position ? _stamp.Since : Position, Position, write);
+        Checkpoint();
+    }
+
+    private void Stamped(long since, long position, Action write)
+    {
+        var stamp = new WriteStamp(_checkpointed + 1, since, position);
+        InTransaction(() =>
+        {
+            write();
+            stamp.Write(Writer);
+        });
+        (_stamp, Writer.Checksums.NeedLog) = (stamp, true);
+    }
+
+    /// <summary>The checksums are saved after the file has all pages of the log, and before the log is emptied.</summary>
+    private void Checkpoint()
+    {
+        if (!Writer.Checkpoint(keepsLog: true))
+            return;
+        var pages = Writer.Checksums.Main;
+        _checkpointed = _stamp.Generation;
+        if (_knowsAllPages && CheckedFiles.IsAvailable)
+            new SavedChecksums(_checkpointed, pages.PageBytes, pages.ToArray()).Write(_path);
+        Writer.Checksums.NeedLog = false;
+        Writer.Checkpoint();
+    }
 
     private void InTransaction(Action write)
     {

@@ -29,7 +29,7 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, TFi
             {
                 if (found.Position == 0)
                     continue;
-                found.Verify();
+                found.VerifyAtStart();
                 _opened = number;
                 return found;
             }
@@ -77,6 +77,7 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, TFi
     {
         try
         {
+            DurableFile.Delete(SavedChecksums.PathOf(PathOf(number)));
             SqliteFile.Delete(PathOf(number));
         }
         catch (IOException)

@@ -8,6 +8,9 @@ namespace Raft.Actors.Storage.State;
 /// </summary>
 internal static class StateRecords
 {
+    /// <summary>The ids in the table <c>state</c>. Earlier releases read its first row as the head.</summary>
+    public const int Head = 1, Stamp = 2;
+
     private const long ViewCacheBytes = 4 << 20;
 
     /// <summary>Opens a connection that keeps seeing the last commit. The file's log grows while it is open.</summary>
@@ -29,15 +32,18 @@ internal static class StateRecords
     }
 
     /// <summary>The head of the last commit, or null before the first one.</summary>
-    public static BinaryReader? ReadHead(this Database database)
+    public static BinaryReader? ReadHead(this Database database) => database.ReadRecord(Head);
+
+    public static BinaryReader? ReadRecord(this Database database, int id)
     {
-        using var row = database.Prepare("SELECT head, checksum FROM state");
+        using var row = database.Prepare("SELECT head, checksum FROM state WHERE id = ?").Bind(1, id);
         return row.Step() ? new BinaryReader(new MemoryStream(database.RecordIn(row).ToArray())) : null;
     }
 
-    public static void WriteHead(this Database database, Action<BinaryWriter> write)
+    public static void WriteRecord(this Database database, int id, Action<BinaryWriter> write)
     {
-        using var row = database.Prepare("INSERT OR REPLACE INTO state VALUES (1, ?, ?)");
+        using var row = database.Prepare(
+            "INSERT INTO state VALUES (?3, ?1, ?2) ON CONFLICT DO UPDATE SET (head, checksum) = (?1, ?2)").Bind(3, id);
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head);
         write(writer);

@@ -48,6 +48,8 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     public void Commit(StoreChanges changes) =>
         _file.Commit(changes.Since, changes.Head.Position, () => Write(changes), changes.Head.WriteTo);
 
+    public void VerifyAtStart() => _file.VerifyAtStart(Verify);
+
     public void Shrink() => _file.Shrink();
 
     public override void Dispose()

@@ -3,7 +3,7 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Store.Disk;
 
 /// <summary>
-/// Reads a store in a SQLite file. Each item has a checksum in the file. The pages have theirs only in memory.
+/// Reads a store in a SQLite file. Each item has a checksum in the file. The pages have theirs beside it.
 /// </summary>
 internal class SqliteView : IStoreView
 {

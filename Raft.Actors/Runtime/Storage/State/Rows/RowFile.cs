@@ -34,6 +34,8 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
         _ = reader.View<THead>().All().LongCount();
     }
 
+    public void VerifyAtStart() => file.VerifyAtStart(Verify);
+
     /// <inheritdoc cref="StateFile.Load"/>
     public void Load(IEnumerable<Row> rows) => file.Load(() => Write(rows));
 
