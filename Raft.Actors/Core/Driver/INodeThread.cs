@@ -26,6 +26,9 @@ internal interface INodeThread
     /// <summary>Sends a message outside of a turn.</summary>
     void Send(NodeId to, PeerMessage message);
 
+    /// <inheritdoc cref="TurnObserver.Progresses"/>
+    void LogProgress(string text);
+
     /// <summary>Logs a problem with which the node continues.</summary>
     void Warn(string problem, Exception? cause);
 

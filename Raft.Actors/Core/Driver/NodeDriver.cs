@@ -380,6 +380,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _effects.Send(to, message);
     }
 
+    public void LogProgress(string text) => _observer.Progresses(text);
+
     public void Warn(string problem, Exception? cause) => _observer.Warns(problem, cause);
 
     public void WarnOfRepair(string problem, Exception? cause) => _observer.Repairs(problem, cause);

@@ -89,6 +89,11 @@ internal class TurnObserver
     {
     }
 
+    /// <summary>Says how far some long work has come. Unlike the others, any thread may call this.</summary>
+    public virtual void Progresses(string text)
+    {
+    }
+
     /// <summary>There is a problem, but the node continues.</summary>
     public virtual void Warns(string what, Exception? cause)
     {

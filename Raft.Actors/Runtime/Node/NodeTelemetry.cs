@@ -146,6 +146,8 @@ internal sealed class NodeTelemetry : TurnObserver
         _outlet.Saved(isInstalled);
     }
 
+    public override void Progresses(string text) => _log.Info("{0}", text);
+
     public override void Warns(string what, Exception? cause) =>
         _log.Warning("{0}", cause is null ? what : $"{what}: {cause.Message}");
 

@@ -19,23 +19,24 @@ internal sealed class DiskSpace(string file)
             && Interlocked.CompareExchange(ref _dueAtMs, long.MaxValue, dueAt) == dueAt)
             WorkerThreads.Background.Run(() =>
             {
-                Volatile.Write(ref _bytes, Measure());
+                Volatile.Write(ref _bytes, Beside(file) ?? Unknown);
                 Volatile.Write(ref _dueAtMs, Environment.TickCount64 + IntervalMs);
             });
         return Volatile.Read(ref _bytes) is not Unknown and var bytes ? bytes : null;
     }
 
-    private long Measure()
+    /// <summary>Measures now, and may block. Returns null if the file system does not tell.</summary>
+    public static long? Beside(string file)
     {
         try
         {
             // A file system without a limit can report zero for both.
             var drive = new DriveInfo(Path.GetDirectoryName(Path.GetFullPath(file))!);
-            return drive.TotalSize > 0 ? drive.AvailableFreeSpace : Unknown;
+            return drive.TotalSize > 0 ? drive.AvailableFreeSpace : null;
         }
         catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return Unknown;
+            return null;
         }
     }
 }

@@ -48,6 +48,8 @@ internal sealed class ImageFolder(
         }
     }
 
+    public override long? MeasureFreeBytes() => DiskSpace.Beside(_place);
+
     public override Stream Create(long image, SnapshotHeader? header)
     {
         if (image < FirstNumber)

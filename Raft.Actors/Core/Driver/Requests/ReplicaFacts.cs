@@ -9,7 +9,7 @@ namespace Raft.Actors.Driver;
 /// <param name="MembersIndex">The index of the entry with its latest members.</param>
 /// <param name="IsUnverified">Whether it has not finished comparing its replay with its past.</param>
 /// <param name="MemoryBytes">The memory that another replica would need.</param>
-/// <param name="DiskBytes">The disk space for that one's log, a snapshot, and the next snapshot beside it.</param>
+/// <param name="DiskBytes">The disk space for that one's log, and for two snapshots or the plan of tables.</param>
 internal sealed record ReplicaFacts(
     NodeStatus Status, long History, long MembersIndex, bool IsUnverified, long MemoryBytes, long DiskBytes)
 {
@@ -24,7 +24,7 @@ internal sealed record ReplicaFacts(
         return new(
             status, node.Ledger.History?.Id ?? 0, node.Ledger.ConfigurationIndex, node.Replay.IsPending,
             account[MemoryShare.State] + account.Tolerated + (status.StateBytes is null ? log : 0),
-            (2 * Math.Max(image, status.StateBytes ?? 0)) + log)
+            ((node.Abilities.Tables is null ? 2 : DiskPlan.Factor) * Math.Max(image, status.StateBytes ?? 0)) + log)
         {
             NeedsEarlierClass = node.Succession?.NeedsEarlierClass == true,
         };

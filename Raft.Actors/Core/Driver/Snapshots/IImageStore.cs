@@ -18,6 +18,9 @@ internal interface IImageStore
     /// <summary>The free space for images as of a few seconds ago, or null if unknown. It does not block.</summary>
     long? FreeBytes => null;
 
+    /// <summary>The same, as of now.</summary>
+    long? MeasureFreeBytes() => FreeBytes;
+
     /// <summary>The folder for the state of a state machine, or null if this store has no folders.</summary>
     string? StateFolder => null;
 

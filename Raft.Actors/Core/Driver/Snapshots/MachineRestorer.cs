@@ -189,6 +189,7 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     {
         using var image = images.Open(snapshot);
         var header = snapshot.Snapshot;
-        node.Applier.Restore(image, header.Configuration, snapshot.ChangesSince, header.LastChange);
+        using var counted = new ProgressStream(image, thread, "Restoring the state", header.SizeBytes);
+        node.Applier.Restore(counted, header.Configuration, snapshot.ChangesSince, header.LastChange);
     }
 }

@@ -8,7 +8,8 @@ namespace Raft.Actors.Driver;
 /// has filled its memory or its disk.
 /// </summary>
 internal sealed class SnapshotHealth(
-    INodeState node, IImageStore images, KeptSnapshots kept, SnapshotPace pace, ChangeCommitter changes)
+    INodeState node, IImageStore images, KeptSnapshots kept, SnapshotPace pace, ChangeCommitter changes,
+    WholeImages whole)
 {
     // For the snapshot's record, and for the journal while the image is written.
     private const long ReserveBytes = 8 << 20;
@@ -49,5 +50,10 @@ internal sealed class SnapshotHealth(
             yield return new(ProblemCode.DiskLow, self, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Its disk has {free >> 20} MiB free, and the next snapshot needs about {(needed >> 20) + 1} MiB."));
+        else if (isIdle && node.HasState && node.Abilities.Tables is not null && whole is { Kept: null, Latest: null }
+            && DiskPlan.FreeAtRest(node.Applier.StateBytes) - kept.OlderImageBytes is var planned && free < planned)
+            yield return new(ProblemCode.DiskLow, self, string.Create(
+                CultureInfo.InvariantCulture,
+                $"Its disk has {free >> 20} MiB free, and a backup or a new member may need {planned >> 20} MiB."));
     }
 }

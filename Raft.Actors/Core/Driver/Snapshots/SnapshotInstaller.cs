@@ -9,7 +9,8 @@ namespace Raft.Actors.Driver;
 /// it again.
 /// </summary>
 internal sealed class SnapshotInstaller(
-    INodeThread thread, IImageStore images, OpenImages open, ImageNumbers numbers, DiskWarnings warnings)
+    INodeState node, INodeThread thread, IImageStore images, OpenImages open, ImageNumbers numbers,
+    DiskWarnings warnings)
 {
     private List<ImagePart> _parts = [];
     private Stream? _image;                     // only the thread that writes uses it
@@ -89,7 +90,8 @@ internal sealed class SnapshotInstaller(
             Number = numbers.Next();
         var (number, parts, transfer) = (Number, _parts, _transfer);
         (_parts, _isWriting) = ([], true);
-        thread.Background(() => open.Use(() => Write(number, parts)), failure =>
+        long? ownTableBytes = node.Abilities.Tables is null ? null : node.Applier.StateBytes;
+        thread.Background(() => open.Use(() => Write(number, parts, ownTableBytes)), failure =>
         {
             _isWriting = false;
             if (transfer == _transfer && failure is not null)
@@ -106,7 +108,7 @@ internal sealed class SnapshotInstaller(
         });
     }
 
-    private void Write(long number, List<ImagePart> parts)
+    private void Write(long number, List<ImagePart> parts, long? ownTableBytes)
     {
         foreach (var part in parts)
         {
@@ -119,8 +121,12 @@ internal sealed class SnapshotInstaller(
 
             if (_image is null)
                 throw new IOException("the beginning of the image was not stored");
+            var size = part.Header!.SizeBytes;
+            if (ownTableBytes is { } own)
+                DiskPlan.CheckReceiving(images.MeasureFreeBytes(), size, part.Offset, own);
             _image.Position = part.Offset;
             _image.Write(part.Data.Span);
+            ProgressStream.Report(thread, "Receiving the leader's state", part.Offset, part.End, size);
         }
 
         if (parts[^1].End == parts[^1].Header!.SizeBytes)

@@ -49,14 +49,14 @@ internal sealed class SnapshotManager
         (Kept, _pace) = (new KeptSnapshots(node, effects, _numbers), new SnapshotPace(node));
         _space = new UnusedSpace(node, thread, Kept, _pace, _warnings);
         var open = new OpenImages(node.Applier.Disk.Stopped);
-        _installer = new SnapshotInstaller(thread, images, open, _numbers, _warnings);
+        _installer = new SnapshotInstaller(node, thread, images, open, _numbers, _warnings);
         _changes = new ChangeCommitter(node, thread, Rest);
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
         _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         _detached = new DetachedBackups(node, thread, images, _numbers, Kept, _callers);
-        _health = new SnapshotHealth(node, images, Kept, _pace, _changes);
+        _health = new SnapshotHealth(node, images, Kept, _pace, _changes, Whole);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }
 
@@ -127,6 +127,7 @@ internal sealed class SnapshotManager
         | (Kept.IsEmpty && !Replica.Lost.LacksState ? SnapshotReasons.Repair : 0)
         | (Ledger.EpochStart > Kept.Index && AppliedIndex >= Ledger.EpochStart ? SnapshotReasons.Epoch : 0)
         | (_pace.IsDueForVersion(Latest) ? SnapshotReasons.Version : 0)
+        | (_pace.IsDueAfterInstall(Latest) ? SnapshotReasons.Installed : 0)
         | (_pace.IsOverPlan ? SnapshotReasons.Plan : 0)
         | (_space.NeedsSnapshot ? SnapshotReasons.Space : 0);
 

@@ -100,6 +100,11 @@ internal sealed class SnapshotPace(INodeState node)
         && end >= (latest?.Snapshot.Index ?? 0) && Allows(node.Applier.AppliedIndex, latest)
         && (node.Succession.NeedsEarlierClass || !(node.Replay.IsPending || node.Replay.CanRollBack));
 
+    /// <summary>See <see cref="SnapshotReasons.Installed"/>.</summary>
+    public bool IsDueAfterInstall(LedgerSnapshot? latest) =>
+        latest is { IsFromLeader: true, Snapshot.SizeBytes: var bytes } && bytes > Settings.SnapshotEveryBytes
+        && node.Abilities.IsBuiltIn && node.Applier.Disk.IsOpen && Allows(node.Applier.AppliedIndex, latest);
+
     /// <summary>
     /// Whether a snapshot may be taken now without slowing down a catch-up, either this node's or a follower's.
     /// </summary>

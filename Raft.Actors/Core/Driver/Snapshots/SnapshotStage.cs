@@ -71,6 +71,9 @@ internal enum SnapshotReasons
     /// </summary>
     Version = 256,
 
+    /// <summary>The latest snapshot is a large whole image of a state on the disk. Each start would read it.</summary>
+    Installed = 512,
+
     /// <summary>
     /// The reasons that start a snapshot at once, even just after a failed one. A failure clears them, so they cannot
     /// cause a busy loop. The other reasons persist, and therefore wait for the retry delay.

@@ -20,6 +20,8 @@ internal sealed class WholeImages(
     INodeState node, INodeThread thread, Func<LedgerSnapshot?> latestSnapshot, ChangeCommitter changes,
     IImageStore images, ImageNumbers numbers, DiskWarnings warnings)
 {
+    private const string Work = "Writing the whole state for a backup or a follower";
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>An image that nobody reads stays for a while, because another follower may need it too.</summary>
@@ -71,6 +73,10 @@ internal sealed class WholeImages(
             return;
         (_isWanted, _writing) = (false, latest);
         var (number, written) = (numbers.Next(), default((long, uint, ReadOnlyMemory<byte>)));
+        var stateBytes = node.Applier.StateBytes;
+        Action<long>? checkDisk = node.Abilities.Tables is null
+            ? null
+            : done => DiskPlan.CheckWriting(images.MeasureFreeBytes(), stateBytes, done);
         IMachineView? state = null;
         Exception? closed = null;
         try
@@ -87,7 +93,11 @@ internal sealed class WholeImages(
             {
                 using var view = state ?? throw closed!;
                 using var changed = images.Open(latest);
-                written = images.Write(number, target => Applier.WriteWhole(changed, view, target));
+                written = images.Write(number, target =>
+                {
+                    using var counted = new ProgressStream(target, thread, Work, stateBytes) { Check = checkDisk };
+                    Applier.WriteWhole(changed, view, counted);
+                });
             },
             failure => Written(latest, number, written, failure));
     }

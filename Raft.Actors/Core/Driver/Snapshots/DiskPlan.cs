@@ -1,0 +1,39 @@
+namespace Raft.Actors.Driver;
+
+/// <summary>
+/// The disk space of a node with tables, by the size of their state. The checklist, the problem <c>disk-low</c> and
+/// placement share it. Other kinds of group have been released without these rules, and are never refused by them.
+/// </summary>
+internal static class DiskPlan
+{
+    /// <summary>The most times the state that a node takes, from <c>./raft measure large-tables</c>.</summary>
+    public const int Factor = 6;
+
+    /// <summary>The part of that for the state's file and the archive, which a node has at all times.</summary>
+    private const int FactorAtRest = 2;
+
+    /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
+    public static long FreeAtRest(long stateBytes) => ((Factor - FactorAtRest) * stateBytes) + Reserve(stateBytes);
+
+    /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
+    /// <exception cref="IOException">There is no room for the rest.</exception>
+    public static void CheckWriting(long? freeBytes, long stateBytes, long writtenBytes) =>
+        Check(freeBytes, Math.Max(0, stateBytes - writtenBytes) + Reserve(stateBytes));
+
+    /// <summary>Refuses a leader's image unless it fits, and also the file that replaces the node's own.</summary>
+    /// <exception cref="IOException">There is no room for them.</exception>
+    public static void CheckReceiving(long? freeBytes, long imageBytes, long receivedBytes, long ownBytes) => Check(
+        freeBytes,
+        imageBytes - receivedBytes + Math.Max(0, (FactorAtRest * imageBytes) - ownBytes) + Reserve(imageBytes));
+
+    /// <summary>What writes need meanwhile. One snapshot of scattered rows can put that much into SQLite's log.</summary>
+    private static long Reserve(long stateBytes) => (16 << 20) + Math.Min(stateBytes, 1 << 30);
+
+    private static void Check(long? freeBytes, long neededBytes)
+    {
+        if (freeBytes < neededBytes)
+            throw new IOException(FormattableString.Invariant(
+                $"the disk has {freeBytes >> 20} MiB free, and the rest of this work needs {neededBytes >> 20} MiB. ")
+                + "Free some space, or enlarge the disk");
+    }
+}
