@@ -31,6 +31,7 @@ internal static class Program
         [PlacedProcess.Verb, var file] => await PlacedProcess.Run(file),
         [PowerRun.Verb, .. var rest] => await PowerRun.Work(rest),
         [SplitMember.Verb, .. var rest] => SplitMember.Run(rest),
+        [TableProcess.Verb, var file] => await TableProcess.Run(file),
         [UserProgram.Verb, .. var rest] => UserProgram.Run(rest),
         _ => await ToolVerb.Run(Verbs(), args),
     };

@@ -9,6 +9,7 @@ internal sealed class PostgresServer : IAsyncDisposable
 
     private readonly TempFolder _folder = TempFolder.Create("postgres");
     private readonly int _port = FreePort.Next();
+    private readonly List<PostgresServer> _standbys = [];
     private HostProcess? _process;
 
     /// <summary>The folder of its programs, or null if it is not installed.</summary>
@@ -17,17 +18,40 @@ internal sealed class PostgresServer : IAsyncDisposable
         .Concat(Directory.Exists(OfDebian) ? Directory.GetDirectories(OfDebian).Select(one => $"{one}/bin") : [])
         .FirstOrDefault(folder => File.Exists($"{folder}/initdb") && File.Exists($"{folder}/createdb"));
 
+    /// <summary>Its main process, and those of its standbys.</summary>
+    public int[] ProcessIds => [_process!.Id, .. _standbys.SelectMany(one => one.ProcessIds)];
+
     // The server refuses to run as root. Then it runs as the user of Debian's package.
     private static string[] AsOwner => Environment.UserName == "root"
         ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"]
         : [];
 
-    public async Task Start()
+    public Task Start() => Start("initdb", "-E", "UTF8");
+
+    /// <summary>Starts streaming standbys. From then on, one of them must have synced each commit.</summary>
+    public async Task AddStandbys(int count)
+    {
+        while (_standbys.Count < count)
+        {
+            _standbys.Add(new());
+            await _standbys[^1].Start("pg_basebackup", "-h", "127.0.0.1", "-p", $"{_port}", "-R", "-c", "fast");
+        }
+
+        await Client(
+            "psql", "-c", "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)'", "-c", "SELECT pg_reload_conf()");
+        await Wait.For(
+            "the standbys are a quorum",
+            () => Client("psql", "-Atc", "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'"),
+            seen => seen.Printed.Trim() == $"{count}");
+    }
+
+    private async Task Start(string creator, params string[] arguments)
     {
         if (AsOwner.Length > 0)
             await Tool.Run(_folder, "chown", "postgres", _folder);
         await Tool.Run(
-            _folder, "env", [.. AsOwner, $"{Programs}/initdb", "-D", _folder, "-U", "postgres", "-E", "UTF8", "-N"]);
+            _folder, "env", [.. AsOwner, $"{Programs}/{creator}", "-D", _folder, "-U", "postgres", "-N", .. arguments]);
+        await Tool.Run(_folder, "chmod", "700", _folder);
         _process = HostProcess.StartFile(
             "env",
             [.. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder]);
@@ -52,6 +76,8 @@ internal sealed class PostgresServer : IAsyncDisposable
             await _process.DisposeAsync();
         }
 
+        foreach (var standby in _standbys)
+            await standby.DisposeAsync();
         _folder.Dispose();
     }
 

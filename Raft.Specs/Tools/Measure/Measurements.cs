@@ -81,6 +81,18 @@ internal static class Measurements
             var memory = Memory(verb, 512);
             return line => Judge(new LargeJournal((long)size(line) << 20, memory(line) << 20).Run);
         }),
+        With("tables", "Reserve products in tables, beside a replicated PostgreSQL.", verb =>
+        {
+            var parts = verb.Words("PART", "Which loads to run", BesidePostgres.Parts);
+            var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
+            var alone = verb.Flag("--alone", "Without PostgreSQL, for a profile");
+            return line => BesidePostgres.Run(parts(line), rounds(line), alone(line));
+        }),
+        With("large-tables", "Restart, back up, export and replicate tables that exceed the memory.", verb =>
+        {
+            var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);
+            return line => Judge(say => LargeTables.Run((long)size(line) << 20, say));
+        }),
         Plain("growth", "Write to larger clusters, and write larger values.", ShowGrowth),
         Plain("rates", "Write and read 100,000 keys, beside an earlier release.", () => Judge(_ => KeyRates.Run())),
         Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),

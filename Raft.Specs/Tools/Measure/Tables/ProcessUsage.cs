@@ -1,0 +1,49 @@
+using System.Globalization;
+
+namespace Raft.Specs.Tools.Measure;
+
+/// <summary>What some processes and their children have used so far, from Linux's /proc.</summary>
+internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenBytes)
+{
+    private const double TicksPerSecond = 100;
+
+    /// <summary>Waits until background work has ended, so that it counts for these processes and slows no other.</summary>
+    public static async Task<ProcessUsage> WhenQuiet(int[] processes)
+    {
+        var last = Of(processes);
+        for (var look = 0; look < 100; look++)
+        {
+            await Task.Delay(300);
+            (var before, last) = (last, Of(processes));
+            if (last.CpuSeconds - before.CpuSeconds < 0.06)
+                break;
+        }
+
+        return last;
+    }
+
+    private static ProcessUsage Of(int[] processes)
+    {
+        var (ticks, bytes) = (0L, 0L);
+        foreach (var folder in Directory.GetDirectories("/proc").Where(one => char.IsAsciiDigit(one[^1])))
+        {
+            try
+            {
+                // After the name come the state and the parent. The four times include the children that have ended.
+                var fields = File.ReadAllText($"{folder}/stat").Split(") ")[^1].Split(' ');
+                if (!processes.Any(id => folder == $"/proc/{id}" || id == Number(fields[1])))
+                    continue;
+                ticks += fields[11..15].Sum(Number);
+                bytes += Number(File.ReadAllText($"{folder}/io").Split("\nwrite_bytes: ")[1].Split('\n')[0]);
+            }
+            catch (IOException)
+            {
+                // It has just ended.
+            }
+        }
+
+        return new(ticks / TicksPerSecond, bytes);
+    }
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+}
