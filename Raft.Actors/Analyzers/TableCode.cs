@@ -31,6 +31,9 @@ internal static class TableCode
             IParameterReferenceOperation { Parameter: var given } when IsCaptured(given) => given,
             _ => null,
         };
-        return kept is not null && (Values.IsWritten(use) || Mistakes.IsChanged(use)) ? kept : null;
+        return kept is not null && IsChanged(use) ? kept : null;
     }
+
+    private static bool IsChanged(IOperation use) => Values.IsWritten(use) || Mistakes.IsChanged(use)
+        || (use.Parent is IMemberReferenceOperation part && part.Instance == use && IsChanged(part));
 }

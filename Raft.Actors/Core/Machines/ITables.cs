@@ -29,6 +29,9 @@ internal interface ITables
     /// <summary>Whether the catalog is known to have that. A process without a replica learns it by asking.</summary>
     bool IsDeclared { get; set; }
 
+    /// <summary>Why the leader has refused the last declaration of this process's client, or null.</summary>
+    string? Refusal { get; set; }
+
     /// <summary>The name of this node, for refusals.</summary>
     NodeId Node { set; }
 
@@ -36,7 +39,8 @@ internal interface ITables
     RaftVersions Versions { get; }
 
     /// <summary>
-    /// A positive hash of the release's drops and fills. An activation needs the same on all members.
+    /// A positive hash of the release's drops, fills and indexes. An activation and the drop of an index need the same
+    /// on all members.
     /// </summary>
     int StepsHash { get; }
 

@@ -16,6 +16,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     private readonly TableRelease _release;
     private readonly TableHandlers _handlers;
     private readonly UnappliedResults _unapplied = new();
+    private readonly BlockedTimers _blocked = new();
     private volatile TableState _applied;
     private long _receiptsSeenMs;
 
@@ -24,7 +25,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         (_core, _release, Schema, _applied) = (core, release, schema, TableState.Empty(schema));
         core.Handlers.Host = _handlers = new TableHandlers(core, release, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
-        StepsHash = 1 + (int)(FieldHash.Sum(schema.Steps, step => FieldHash.Empty.And($"{step}").Value) >> 34);
+        var declared = schema.Steps.Select(step => $"{step}").Concat(schema.Indexes.Select(index => index.Name));
+        StepsHash = 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
     }
 
     public TableSchema Schema { get; }
@@ -58,13 +60,16 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public bool IsDeclared { get; set; }
 
+    public string? Refusal { get; set; }
+
     public NodeId Node { private get; set; }
 
     public int StepsHash { get; }
 
     public RaftVersions Versions => TableReports.VersionsOf(_applied);
 
-    public IEnumerable<Symptom> Symptoms => TableReports.SymptomsOf(_applied);
+    public IEnumerable<Symptom> Symptoms =>
+        TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
 
     public void Begin() => _unapplied.Clear();
 
@@ -115,6 +120,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         }
 
         _unapplied.Applied(context);
+        _blocked.Applied(result.Cause, _applied, context.ClockMs);
         return result.Failure is { } failure ? throw failure : result.Reply;
     }
 
@@ -122,6 +128,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     public void Load(Action<DurableRows<TableHead>> restore)
     {
         _unapplied.Clear();
+        _blocked.Clear();
         restore(Disk);
         lock (Disk.Rows.Gate)
         {

@@ -123,7 +123,7 @@ internal sealed class AddVerb : MembershipVerb
                 + $"To undo the change: {CommandLine.ProgramName} remove {node}",
             var peer =>
                 $"{node} is a {peer.Role} now and has {peer.MatchIndex ?? 0} of {leader.LastIndex} entries. "
-                + "It becomes a voter when it has them all.",
+                + "It becomes a voter when it has them all. Its release must also work on them: see the status.",
         };
     }
 }

@@ -35,6 +35,7 @@ internal static class Faults
         ProblemCode.ReleaseDiffers => ReleaseFaults.EditBesideAddition(ward),
         ProblemCode.TablesIncompatible => TableFaults.Rename(ward),
         ProblemCode.IndexFailed => TableFaults.Duplicate(ward),
+        ProblemCode.TimersBlocked => TableFaults.BlockTimer(ward),
         ProblemCode.FillFailing => TableFaults.BreakFill(ward),
         ProblemCode.ConversionFails => ReleaseFaults.BreakConversion(ward),
         ProblemCode.Repairing => Damage(ward),

@@ -35,4 +35,23 @@ internal static class TableFaults
         users.Call(client => client.Activate(2));
         return new(ward.Leader, null, _ => users.Send(new UserTables.Put(1, "ana@example.org")));
     }
+
+    public static Fault BlockTimer(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1, first: Reminding);
+        users.Send(new Remind());
+        users.Deploy(UserTables.First, ward.Leader);
+        ward.Pass(80);
+        return new(ward.Leader, null, _ => users.Deploy(Reminding, ward.Leader));
+
+        static IStateMachine Reminding() =>
+            UserTables.Release(email => new UserTables.User(email), (release, _) => release.On((Remind next) =>
+            {
+                release.Later(next, seconds: 20);
+                return 0;
+            }));
+    }
+
+    [RaftType("remind")]
+    private sealed record Remind : IRaftCommand<int>;
 }

@@ -69,12 +69,14 @@ internal sealed class TableWatch(
             return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
         if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
             return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
-        if (ActivationRequest.Read(command) is not { IsRehearsal: false } order
-            || order.Version <= tables.Versions.Active || NotUpgraded() is not [_, ..] behind)
+        var needsAll = TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _)
+            || (ActivationRequest.Read(command) is { IsRehearsal: false } order
+                && order.Version > tables.Versions.Active);
+        if (!needsAll || NotUpgraded() is not [_, ..] behind)
             return null;
         return new CommandAnswer.NeedsUpgrade(
-            $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops and fills: "
-            + "finish the rollout first", behind);
+            $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops, fills and "
+            + "indexes: finish the rollout first", behind);
     }
 
     /// <summary>The answer to <see cref="RaftVersions.Query"/>.</summary>

@@ -60,6 +60,7 @@ internal static class HostHealth
         return (probe, node, WhyBlocked(node)) switch
         {
             (HealthProbe.Live, { Stop: null } or { IsElsewhere: true }, _) => (Healthy, null),
+            (_, { IsElsewhere: true }, var why) when IsIncompatible(node) => (Unhealthy, why),
             (_, { IsElsewhere: true, OthersServe: true }, _) => (all is null ? Healthy : Degraded, all),
             (_, { IsElsewhere: true }, _) => (Unhealthy, all ?? "this host is no member, and finds no leader"),
             (_, _, null) when all is null => (Healthy, $"{node.Leader?.Value ?? "Another node"} is the leader"),
@@ -102,7 +103,7 @@ internal static class HostHealth
         return node switch
         {
             { Stop: StopCause.Storage } => true,
-            { IsElsewhere: false, Stop: null } when serving.Has(Blockers.Incompatible) => true,
+            { Stop: null } when IsIncompatible(node) => true,
             { IsElsewhere: true } or { StartingFor: null } => false,
             { Stop: not null } => needsEvidence && node.Stop.BlamesRelease(),
             _ when serving.Has(Blockers.Diverged | Blockers.Repairing) => false,
@@ -111,4 +112,7 @@ internal static class HostHealth
                 && (node.IsHanging ? node.OthersServe : !serving.IsStalled),
         };
     }
+
+    private static bool IsIncompatible(HealthFacts node) =>
+        node.Problems.Any(one => one.Code == ProblemCode.TablesIncompatible && one.Member == node.Node);
 }

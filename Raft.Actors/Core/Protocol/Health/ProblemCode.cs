@@ -48,6 +48,7 @@ internal enum ProblemCode
     ConversionFails,
     IndexFailed,
     FillFailing,
+    TimersBlocked,
     EffectsFailing,
     EffectsHeld,
     EffectsUnrecorded,

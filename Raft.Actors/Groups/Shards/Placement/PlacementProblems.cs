@@ -50,6 +50,9 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
             yield return new(
                 ProblemCode.WrongRelease, set.Self.Node,
                 "The host's release cannot run the shard, because it is too old or has deleted the shard's class.");
+        else if (isElsewhere && own.IsIncompatible)
+            yield return new(
+                ProblemCode.TablesIncompatible, set.Self.Node, $"The host cannot use the tables: {own.Failure}");
         else if (hasFailedOnlyHere)
             yield return new(
                 ProblemCode.WrongRelease, set.Self.Node,

@@ -18,7 +18,9 @@ internal static class TableDeclaration
             return null;
         var answer = await client.Execute(tables.Declaration, timeout, cancel).ConfigureAwait(false);
         if (answer is CommandAnswer.Committed)
-            tables.IsDeclared = true;
+            (tables.IsDeclared, tables.Refusal) = (true, null);
+        else if (answer is CommandAnswer.Failed refused)
+            tables.Refusal = refused.Reason;
         return answer switch
         {
             CommandAnswer.Committed => null,

@@ -14,12 +14,13 @@ internal sealed class CatalogMerge
     private readonly TableSchema _schema;
     private readonly List<string> _problems = [], _unexplained = [], _added = [];
     private readonly HashSet<string> _keys, _lacking = [];
-    private readonly List<TableStep> _drops;
+    private readonly List<TableStep> _drops, _newDrops;
 
     private CatalogMerge(TableCatalog catalog, TableSchema schema)
     {
         (_catalog, _schema) = (catalog, schema);
         _drops = [.. schema.Steps.Where(step => step.Kind == StepKind.Drop && step.Version > catalog.Version)];
+        _newDrops = _drops.FindAll(drop => !catalog.PendingDrops.Contains(drop.Path));
         _keys =
         [
             .. schema.OnceKeys,
@@ -79,30 +80,37 @@ internal sealed class CatalogMerge
             _problems.Add($"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.");
 
         // An old backup may never have had the name. But beside a name that is left over, it is a typing error.
-        foreach (var drop in _drops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
+        foreach (var drop in _newDrops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
             _problems.Add($"{drop} names nothing that is stored. This release lacks {_unexplained[0]}.");
-        return ReferenceEquals(root, _catalog.Root) && added.Count == 0 && _catalog.Revision > 0
+        return ReferenceEquals(root, _catalog.Root) && added.Count + _newDrops.Count == 0 && _catalog.Revision > 0
             ? _catalog
-            : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]);
+            : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
+            {
+                PendingDrops = _catalog.PendingDrops.AddRange(_newDrops.Select(drop => drop.Path)),
+            };
     }
 
+    /// <summary>In a compound index, an older property can tell the rows of earlier releases apart.</summary>
     private void CheckUnique(TableIndex index, Shape table)
     {
-        foreach (var name in index.Columns)
-        {
-            if (TableCatalog.ColumnOf(table, name) is { Default: not (null or "null") } column
-                && column.Since > Math.Max(table.Since, _catalog.ActivatedAt))
-                _problems.Add(
-                    $"The index {index.Name} needs the default null for {name}, because all rows of earlier releases "
-                    + $"have the value {column.Default}. Use a nullable property with = null.");
-        }
+        if (index.Columns.Select(name => TableCatalog.ColumnOf(table, name)).ToList() is [{ } first, ..] columns
+            && columns.TrueForAll(column => column is { Default: not (null or "null") }
+                && column.Since > Math.Max(table.Since, _catalog.ActivatedAt)))
+            _problems.Add(
+                $"The index {index.Name} needs the default null for {first.Name}, because all rows of earlier releases "
+                + $"have the value {first.Default}. " + (first.DefaultSince == Revision
+                    ? "Use a nullable property with = null."
+                    : "That default is stored now, so first give each row its own value with a Fill."));
     }
 
     private void CheckStillWritten(TableIndex index, Shape table)
     {
         var own = _schema.Root.Find(index.Table);
         var lacking = index.Columns.Where(name => own is not null && TableCatalog.ColumnOf(own, name) is null).ToList();
-        if (lacking.Count > 0
+
+        // A release from before a part of a compound index still writes the others, so it must go on running.
+        if ((lacking.Count == index.Columns.Length || lacking.Exists(name =>
+                _newDrops.Exists(drop => _catalog.PathsOf(index.Table, name).Contains(drop.Path))))
             && lacking.TrueForAll(name => TableCatalog.ColumnOf(table, name)?.Default is not (null or "null")))
             _problems.Add(
                 $"This release lacks {lacking[0]}, so its rows would collide in the index {index.Name}. First deploy "
@@ -116,7 +124,7 @@ internal sealed class CatalogMerge
             _problems.Add(
                 $"'{path}' is stored, and this release lacks it and adds '{moved}'. Values do not move: keep both, and "
                 + $"fill the new one. If the two are unrelated, write Unrelated(\"{path}\") in the constructor.");
-        else if (_drops.Find(step => EndsOf(step.Path) == EndsOf(path)) is { } drop)
+        else if (_newDrops.Find(step => EndsOf(step.Path) == EndsOf(path)) is { } drop)
             _problems.Add(
                 $"'{path}' would keep its values after {drop}. Write {drop with { Path = path }}, or "
                 + $"Unrelated(\"{path}\") to keep them.");

@@ -30,6 +30,12 @@ internal sealed record TableCatalog(
 {
     public static readonly TableCatalog Empty = new(0, 1, 1, 0, 0, new("", ShapeKind.Record, "", []), [], [], []);
 
+    /// <summary>
+    /// The paths of the drops that a release has declared, until their activation. They have passed the checks for
+    /// slips, which must not run again: the additions of a later release would lock out the running one.
+    /// </summary>
+    public ImmutableArray<string> PendingDrops { get; init; } = [];
+
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
     public static TableCatalog Read(ReadOnlyMemory<byte> bytes)
@@ -38,7 +44,10 @@ internal sealed record TableCatalog(
         var catalog = bytes.IsEmpty ? Empty : new(
             from.Number(), (int)from.Number(), (int)from.Number(), from.Number(), from.Number(), Shape.Read(ref from),
             from.List((ref rest) => new StoredTable(rest.Text(), rest.Number(), rest.Number())),
-            from.List(TableIndex.Read), from.List(TableStep.Read));
+            from.List(TableIndex.Read), from.List(TableStep.Read))
+        {
+            PendingDrops = from.Texts(),
+        };
         return from.Complete ? catalog : throw new InvalidDataException("the catalog of its tables cannot be read");
     }
 
@@ -59,7 +68,8 @@ internal sealed record TableCatalog(
         .WriteTo(new CompactWriter().Number(Revision).Number(Version).Number(CompleteVersion)
             .Number(ActivatedAt).Number(LastId))
         .List(Tables, (to, table) => to.Text(table.Name).Number(table.Id).Number(table.Revision))
-        .List(Indexes, (to, index) => index.WriteTo(to)).List(Steps, (to, step) => step.WriteTo(to)).Written;
+        .List(Indexes, (to, index) => index.WriteTo(to)).List(Steps, (to, step) => step.WriteTo(to))
+        .Texts(PendingDrops).Written;
 
     /// <summary>The next revision. Unchanged parts of the root must be the same objects as before.</summary>
     public TableCatalog Next(Shape root, IEnumerable<TableIndex> indexes)
@@ -90,6 +100,7 @@ internal sealed record TableCatalog(
             Version = version,
             ActivatedAt = Revision + 1,
             Steps = Steps.AddRange(steps),
+            PendingDrops = PendingDrops.RemoveAll(dropped.Contains),
         };
 
         Shape Without(Shape shape, string path) => WithParts(shape, shape.Parts

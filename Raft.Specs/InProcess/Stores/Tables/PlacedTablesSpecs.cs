@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Testing;
 
@@ -16,12 +18,7 @@ public sealed class PlacedTablesSpecs
     public async Task A_set_grows_from_three_hosts_to_five_during_an_index_build_and_loses_no_write()
     {
         var release = new Release();
-        await using var set = new PlacedHosts(size: 5, shards: 2)
-        {
-            Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
-            OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
-                "bank", 2, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
-        };
+        await using var set = Hosts(release, shards: 2);
         await set.Found(0, 1, 2);
         var count = 0;
         while (count < Preloaded)
@@ -54,8 +51,8 @@ public sealed class PlacedTablesSpecs
 
         var rebuild = await set.Online(1, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Weight");
         Assert.Contains("has not failed", rebuild.Error);
-        Assert.Contains(
-            "no index", (await set.Online(1, "tables", "--group", "bank-1", "--drop-index", "a:B,C")).Error);
+        var drop = await set.Raft("tables", "--group", "bank-1", "--drop-index", "a:B,C");
+        Assert.Matches("no index|finish the rollout", drop.Error);
 
         IRaftClient<Parcels> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Parcels>>();
 
@@ -65,6 +62,39 @@ public sealed class PlacedTablesSpecs
             count += rows;
         }
     }
+
+    /// <summary>With one shard, the new host gets no replica at all.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task An_incompatible_new_host_is_not_ready_and_no_move_waits_for_it(int shards)
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards).Found(0, 1, 2);
+        var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+        await Task.WhenAll(set.Accounts.Select(depot => client.Send(new Add(depot, 0, 1))));
+
+        release.IsMisnamed = true;
+        await set.Start(3);
+        if (shards > 1)
+            await set.Reports("does not move to n3");
+
+        await Wait.Until("no shard moves", () => !set.SetOf(0).Latest!.View.Shards.Any(shard => shard.IsMoving));
+        await Wait.For(
+            "the host names the property",
+            () => Task.FromResult(
+                HostHealth.Of(HealthProbe.Serving, [.. set.ShardsOf(3).Groups.Select(one => one.Facts(true))])),
+            verdict => verdict.Status == HealthLevel.Unhealthy && verdict.Description!.Contains("parcels.Weight"));
+    }
+
+    private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
+    {
+        Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
+        OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
+            "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
+    };
+
+    private sealed record MisnamedParcel(int Mass);
 
     [RaftType("add")]
     private sealed record Add(string Depot, [RaftOnce] int First, int Rows) : IRaftCommand;
@@ -83,6 +113,8 @@ public sealed class PlacedTablesSpecs
 
         public bool HasIndex { get; set; }
 
+        public bool IsMisnamed { get; set; }
+
         public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
     }
 
@@ -92,6 +124,8 @@ public sealed class PlacedTablesSpecs
         {
             if (release.HasIndex)
                 Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
+            else if (release.IsMisnamed)
+                Declare(weight => new MisnamedParcel(weight), _ => 0);
             else
                 Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
             Engine.RowsOfAChore = 0;

@@ -105,6 +105,42 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void An_index_is_dropped_only_when_no_member_declares_it()
+    {
+        var users = new UserTables(_ward);
+        var drop = TableMessages.Request(TableRequestKind.DropIndex, "users:Email:unique"u8);
+
+        users.Deploy(Indexed, _ward.Follower);
+        Assert.IsType<CommandAnswer.NeedsUpgrade>(Cluster.Wait(_ward.Leader.Group().Client.Execute(drop, Ward.Limit)));
+
+        users.Deploy(First, _ward.Follower);
+        Assert.IsType<CommandAnswer.Committed>(Cluster.Wait(_ward.Leader.Group().Client.Execute(drop, Ward.Limit)));
+    }
+
+    [Fact]
+    public void A_backup_and_a_new_member_wait_for_room_on_the_disk_while_writes_go_on()
+    {
+        var users = new UserTables(_ward, nodes: 1, "raft.snapshot { retain-entries = 0, archive-share = 0 }");
+        var (group, learner) = (_ward.Leader.Group(), users.Join(First));
+        var (own, other) = (_ward.Leader.ImagesOf(_ward.Group), learner.ImagesOf(_ward.Group));
+        own.FreeBytes = other.FreeBytes = 12 << 20;
+        users.Send(new Put(1, "ana"));
+
+        var refused = Assert.ThrowsAny<Exception>(() => Cluster.Wait(group.Client.Backup(Ward.Limit)));
+        Assert.Contains("the disk has 12 MiB free", refused.Message);
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        _ward.Pass(5);
+        Assert.Equal(ProblemCode.DiskLow, group.Problems().Single().Code);
+
+        own.FreeBytes = 1 << 30;
+        _ = Cluster.Start(() => group.Client.Members.AddVoter(Ward.MemberOf(learner), Ward.Limit));
+        _ward.Pass(20);
+        Assert.Single(group.Link.Members!.Voters);
+        other.FreeBytes = 1 << 30;
+        Cluster.AdvanceUntil(() => group.Link.Members!.Voters.Count == 2);
+    }
+
+    [Fact]
     public void An_effect_that_an_old_release_cannot_read_stays_pending()
     {
         List<int> sent = [];

@@ -119,6 +119,34 @@ public sealed class TableEditSpecs : TableBench
     public void A_property_that_moves_into_a_nested_record_is_noticed() =>
         Refuses<Outer, Inner>("'items.Vat' is stored, and this release lacks it and adds 'items.Line.Vat'", _ => { });
 
+    [Theory]
+    [InlineData("items.Vat")]
+    [InlineData("items.NeverStored")]
+    public void The_additions_of_a_canary_lock_out_no_release_with_a_pending_drop(string path)
+    {
+        _ = path == "items.Vat" ? Deploy<Outer>() : (object)Deploy<Bare>();
+        Deploy<Bare>((release, _) => release.Drops(path));
+        Deploy<Inner>((release, _) => release.Drops(path));
+        Assert.Null(Engine.Mismatch);
+
+        Deploy<Bare>((release, _) => release.Drops(path));
+
+        Assert.Null(Engine.Mismatch);
+    }
+
+    [Fact]
+    public void A_compound_unique_index_may_have_an_added_property_and_an_old_release_keeps_it()
+    {
+        Load(Deploy<Plain>(), 2, key => new(key));
+        Deploy<Tenanted>();
+        FinishChores();
+        var old = Deploy<Plain>();
+
+        Do(() => old.Set(3, new(3)));
+
+        Assert.Contains("items:Tenant,Net:unique", Fails(() => Do(() => old.Set(4, new(1)))));
+    }
+
     private RaftTable<int, Widened> DeployFill(bool overwrite) =>
         Deploy<Widened>((release, items) => release.Fills(items, row => row.Amount, (_, row) => row.Net, overwrite));
 
@@ -150,6 +178,11 @@ public sealed class TableEditSpecs : TableBench
     private sealed record Coded(int Net, [RaftIndex(Unique = true)] int Code);
 
     private sealed record Outer(Plain Line, int Vat = 19);
+
+    private sealed record Bare(Plain Line);
+
+    [RaftIndex(nameof(Tenant), nameof(Net), Unique = true)]
+    private sealed record Tenanted(int Net, string Tenant = "main");
 
     private sealed record Inner(Taxed Line);
 

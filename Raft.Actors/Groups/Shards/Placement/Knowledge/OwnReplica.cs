@@ -46,6 +46,9 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
     /// <summary>The message of its failure, or an empty text.</summary>
     public string Failure { get; init; } = "";
 
+    /// <summary>Whether it runs, but its release would misread the tables. The failure then says why.</summary>
+    public bool IsIncompatible { get; init; }
+
     /// <summary>Whether it has read a disk with nothing of the shard on it.</summary>
     public bool IsBlank => Stage is NodeStage.Waiting or NodeStage.Running
         && LastIndex == 0 && History == 0 && Members.Members.IsEmpty;
@@ -73,6 +76,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
         var traits = If(isStarting, ReplicaTraits.Starting)
             | If(Stage is NodeStage.Stopped or NodeStage.Refused, ReplicaTraits.Stopped)
             | If(Stage == NodeStage.Stopped && Stop.BlamesRelease(), ReplicaTraits.Failed)
+            | If(IsIncompatible && !Members.IsVoter(status!.Node), ReplicaTraits.Failed)
             | If(status?.Serving.Has(Blockers.NotReplayed) == true, ReplicaTraits.NotReplayed)
             | If(LastIndex > 0, ReplicaTraits.HasData)
             | If(status is { Leader: not null, IsCutOff: false } && !IsHanging, ReplicaTraits.HasLeader)

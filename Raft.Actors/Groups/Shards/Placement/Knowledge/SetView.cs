@@ -202,5 +202,6 @@ internal sealed class SetView
 
     /// <summary>Whether a host still runs a replica that has moved away, and has no reason to keep it.</summary>
     public static bool IsLeftOver(ShardView shard, NodeId host) => shard.Entry is { History: not 0 }
-        && !shard.Members.IsMember(host) && shard.RunsOn(host) && !shard.Replicas[host].Has(ReplicaTraits.Differs);
+        && !shard.Members.IsMember(host) && shard.RunsOn(host)
+        && !shard.Replicas[host].Has(ReplicaTraits.Differs | ReplicaTraits.Failed);
 }

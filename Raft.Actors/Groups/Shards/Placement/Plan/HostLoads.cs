@@ -104,7 +104,7 @@ internal sealed class HostLoads
     public bool IsFit(ShardView shard, HostView host) =>
         !host.Entry.IsRefused && CanApply(shard, host)
         && (!shard.Replicas.TryGetValue(host.Node, out var replica)
-            || (shard.RunsOn(host.Node) && !replica.Has(ReplicaTraits.Differs)));
+            || (shard.RunsOn(host.Node) && !replica.Has(ReplicaTraits.Differs | ReplicaTraits.Failed)));
 
     /// <summary>The same, or its node is only starting, as after each move.</summary>
     public bool MayBeFit(ShardView shard, HostView host) =>

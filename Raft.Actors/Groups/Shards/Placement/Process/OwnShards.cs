@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Memory;
 using Raft.Actors.Node;
@@ -10,6 +11,7 @@ namespace Raft.Actors.Placement;
 /// <summary>Collects the <see cref="HostFacts"/> from what the nodes show. It sends them no message.</summary>
 internal sealed class OwnShards(ActorSystem system, PlacedSet set)
 {
+    private readonly Dictionary<int, Task> _declarations = [];
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(system);
     private readonly string[] _names =
         [.. ShardPlace.All(set.Settings.Set, set.Settings.Shards).Select(one => one.Group)];
@@ -55,12 +57,30 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         // A replica that arrives later must not make its host unready while it catches up.
         if (known.IsBlank)
             link.Health.HasCaughtUp = true;
-        return stage == NodeStage.Running ? known with { IsHanging = link.Health.IsHanging(group.Settings) }
+        var mismatch = link.Serving.Has(Blockers.Incompatible) ? link.Tables?.Mismatch : RefusalOf(group, shard);
+        return stage == NodeStage.Running
+            ? known with
+            {
+                IsHanging = link.Health.IsHanging(group.Settings),
+                IsIncompatible = mismatch is not null,
+                Failure = mismatch ?? "",
+            }
             : new(stage, known.Members, known.LastIndex, known.History)
             {
                 Stop = group.Own.StopCause,
                 WasStarting = !link.Health.HasCaughtUp,
                 Failure = group.Stopped.Exception?.InnerException?.Message ?? "",
             };
+    }
+
+    /// <summary>A host without a replica of tables learns from their leader whether its release fits.</summary>
+    private string? RefusalOf(RaftGroup group, int shard)
+    {
+        if (group.Link.Tables is not { IsDeclared: false } tables
+            || group.Own.Location is not { IsElsewhere: true, IsServed: var isServed })
+            return null;
+        if (isServed && tables.Refusal is null && _declarations.GetValueOrDefault(shard)?.IsCompleted != false)
+            _declarations[shard] = TableDeclaration.Send(group.Client, TimeSpan.FromSeconds(10), default);
+        return tables.Refusal;
     }
 }
