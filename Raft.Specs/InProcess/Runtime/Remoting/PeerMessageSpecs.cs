@@ -1,3 +1,4 @@
+using Akka.Remote;
 using Raft.Actors;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
@@ -25,6 +26,30 @@ public sealed class PeerMessageSpecs
         Assert.Equal(
             Enumerable.Range(0, 400).Select(number => (long)number),
             (await arrived.Take(400, "for all messages")).Select(one => one as long? ?? AppendIn(one).Request));
+    }
+
+    [Fact]
+    public async Task None_arrives_from_a_quarantined_system_that_connects_again()
+    {
+        await using var from = Start(GuestSpecs.OwnTransport);
+        await using var to = Start(GuestSpecs.OwnTransport);
+        var (arrived, sender) = (to.NewRecorder("node"), from.NewRecorder("node").Ref);
+        var (node, quarantines) = (from.Resolve(to, "/user/node"), await to.Listen<QuarantinedEvent>());
+        Bundles.Of(from.System).Send("g", node, Batch(1, 10), sender);
+        await arrived.Next("for the first message");
+        var (refusals, refused) = (await from.Listen<DisassociatedEvent>(), 0);
+
+        ((RemoteActorRefProvider)to.Provider).Quarantine(from.Address, AddressUidExtension.Uid(from.System));
+        await quarantines.Next("for the quarantine");
+        await refusals.Next("for the end of the connection");
+        await Wait.Until("several new connections are refused", () =>
+        {
+            for (var copy = 0; copy < 20; copy++)
+                Bundles.Of(from.System).Send("g", node, Batch(2, 10), sender);
+            return (refused += refusals.SoFar().Count) >= 10;
+        }, () => $"{refused}", Timeouts.MaxWait);
+
+        Assert.Empty(arrived.SoFar());
     }
 
     [Theory]

@@ -17,8 +17,9 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     public long Position => file.Position;
 
-    public static StateFolder<RowFile<THead>> FolderAt(string folder) =>
-        new(folder, THead.Layout.FilePrefix, path => StateFile.Open(path, Tables, file => new RowFile<THead>(file)));
+    public static StateFolder<RowFile<THead>> FolderAt(string folder) => new(folder, THead.Layout.FilePrefix, Open);
+
+    public static RowFile<THead> Open(string path) => StateFile.Open(path, Tables, file => new RowFile<THead>(file));
 
     /// <summary>A reader that follows the commits.</summary>
     public RowReader OpenReader() => new(file.Writer.Another(CacheBytes), THead.Layout);
