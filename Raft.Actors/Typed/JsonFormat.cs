@@ -171,33 +171,29 @@ internal sealed class JsonFormat
     /// <summary>Writes a message in the same way. Its bytes are valid until this thread writes the next one.</summary>
     public ReadOnlySpan<byte> Write(object? value, Type declared, bool refusesNull, out (string Name, int Version) type)
     {
-        var (of, writer, json) = _spare;
-        (_spare, json) = (default, json ?? new());
-        json.ResetWrittenCount();
-        writer = of == this ? writer! : new Utf8JsonWriter(json, _writing);
-        writer.Reset();
+        var (writer, json) = TakeSpare();
         type = Write(value, declared, writer, refusesNull);
-        if (json.Capacity <= MaxKeptBytes)
-            _spare = (this, writer, json);
-        return json.WrittenSpan;
+        return KeepSpare(writer, json);
     }
 
     /// <summary>Writes a row or a key. Unlike a message, a subclass has its name within the JSON.</summary>
     public byte[] WriteValue(object value, Type declared, bool refusesNull = true)
     {
-        var json = new ArrayBufferWriter<byte>();
+        var ((writer, json), known) = (TakeSpare(), Known(declared));
         _refusesNull = refusesNull;
         try
         {
-            using var writer = new Utf8JsonWriter(json, _writing);
-            JsonSerializer.Serialize(writer, value, ContractOf(declared));
+            if (value is not null && known.Atom is { } atom)
+                atom.Write(writer, value);
+            else
+                JsonSerializer.Serialize(writer, value, known.Contract);
+            writer.Flush();
+            return KeepSpare(writer, json).ToArray();
         }
         finally
         {
             _refusesNull = false;
         }
-
-        return json.WrittenSpan.ToArray();
     }
 
     /// <summary>Reads an object, or returns the reason why it cannot.</summary>
@@ -229,6 +225,23 @@ internal sealed class JsonFormat
     {
         if (JsonContracts.HasMembers(contract))
             contract.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
+    }
+
+    private (Utf8JsonWriter Writer, ArrayBufferWriter<byte> Json) TakeSpare()
+    {
+        var (of, writer, json) = _spare;
+        (_spare, json) = (default, json ?? new());
+        json.ResetWrittenCount();
+        writer = of == this ? writer! : new Utf8JsonWriter(json, _writing);
+        writer.Reset();
+        return (writer, json);
+    }
+
+    private ReadOnlySpan<byte> KeepSpare(Utf8JsonWriter writer, ArrayBufferWriter<byte> json)
+    {
+        if (json.Capacity <= MaxKeptBytes)
+            _spare = (this, writer, json);
+        return json.WrittenSpan;
     }
 
     private KnownType Known(Type type) => _known.GetOrAdd(type, static (one, format) => new(one, format), this);

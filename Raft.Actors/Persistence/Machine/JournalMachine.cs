@@ -34,7 +34,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
         Configure = members => _members = members,
         Scrub = Scrub,
-        Shrink = () => _state.Rows.File?.Shrink(),
+        Shrink = () => _state.Rows.Shrink(),
         SupportedBytes = SupportedBytes,
         Measure = _ => _state.Memory,
         ReserveFor = command =>

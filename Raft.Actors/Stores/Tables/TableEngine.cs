@@ -44,7 +44,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         Rehearsal = this,
         Tables = this,
         Scrub = Disk.Scrub,
-        Shrink = () => Disk.Rows.File?.Shrink(),
+        Shrink = () => Disk.Rows.Shrink(),
         Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
     };
 
@@ -93,7 +93,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
             }
         }
 
-        _unapplied.Add(context, result.Rows, before.After(result.Rows, context.Index));
+        _unapplied.Add(context, result, before.After(result.Rows, context.Index));
         var failure = result.Failure;
         return new(
             isInLog ? command : result.Write(), result.Reply, failure?.Message, bug, failure?.IsTemporary == true);
@@ -107,7 +107,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
             // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
             foreach (var row in result.Rows)
             {
-                var old = store.View.Find(row.Table, row.Name, row.Number);
+                var old = store.View.Find(row);
                 if (!row.IsDeleted)
                     store.Put(row, old);
                 else if (old is not null)

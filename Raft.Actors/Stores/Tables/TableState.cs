@@ -17,7 +17,7 @@ internal sealed record TableState(
     public static TableState Empty(TableSchema schema) =>
         new(new(TableCatalog.Empty, schema), [], PendingWork.Empty, 0);
 
-    public TableState After(IReadOnlyList<Row> rows, long position)
+    public TableState After(Row[] rows, long position)
     {
         var (binding, jobs) = (Binding, Jobs);
         foreach (var row in rows)

@@ -26,7 +26,7 @@ internal static class DiskPlan
         freeBytes,
         imageBytes - receivedBytes + Math.Max(0, (FactorAtRest * imageBytes) - ownBytes) + Reserve(imageBytes));
 
-    /// <summary>What writes need meanwhile. One snapshot of scattered rows can put that much into SQLite's log.</summary>
+    /// <summary>What writes need meanwhile. A snapshot of scattered rows can put that into SQLite's log.</summary>
     private static long Reserve(long stateBytes) => (16 << 20) + Math.Min(stateBytes, 1 << 30);
 
     private static void Check(long? freeBytes, long neededBytes)

@@ -178,7 +178,7 @@ internal sealed class StateFile : IDisposable
         (_stamp, Writer.Checksums.NeedLog) = (stamp, true);
     }
 
-    /// <summary>The checksums are saved after the file has all pages of the log, and before the log is emptied.</summary>
+    /// <summary>Saves the checksums after the file has all pages of the log, and before it empties that.</summary>
     private void Checkpoint()
     {
         if (!Writer.Checkpoint(keepsLog: true))

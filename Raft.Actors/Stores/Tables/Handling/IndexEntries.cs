@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -65,7 +66,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     {
         if (values.Bytes is null)
             return null;
-        if (values.Bytes.Length - KeyBytes.PrefixOf(index.Id).Length > TableLimits.KeyBytes)
+        if (values.Bytes.Length - Varint.SizeOf(index.Id) > TableLimits.KeyBytes)
             return $"the values of {row.KeyText} have more than {TableLimits.KeyBytes} bytes";
         if (values.HasUnnamedEnum)
             return $"{row.KeyText} has a number that is no member of its enum";

@@ -37,7 +37,7 @@ internal sealed class Receipts(
     public static IEnumerable<Row> Expired(RowTransaction rows, long clockMs)
     {
         var fromMs = new CompactReader(rows.Find(MetaRows.Key(MetaKind.Expired))?.Value ?? default).Number();
-        return rows.Between(TableHead.Receipts, EndingAt(fromMs), EndingAt(clockMs), false, rows.Changes);
+        return rows.Between(TableHead.Receipts, EndingAt(fromMs), EndingAt(clockMs), false, rows.Changes.Copy());
     }
 
     public static void RemoveExpired(RowTransaction rows, long clockMs, long maxBytes)

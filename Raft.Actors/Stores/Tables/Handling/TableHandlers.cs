@@ -15,7 +15,7 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
     public MachineStep Run(HandlerScope scope, MachineEntry entry)
     {
         var tables = (TableTransaction)scope.State;
-        var savepoint = tables.Rows.Changes;
+        var savepoint = tables.Rows.Changes.Copy();
         try
         {
             var message = StoredMessage.Read(entry.Command)

@@ -23,7 +23,7 @@ internal sealed record TableScan
     /// <param name="columns">The properties of the index, or none.</param>
     public TableScan(TableAccess table, TableTransaction tables, byte[] id, ImmutableArray<string> columns)
     {
-        (_table, _tables, _asOf, _id, _columns) = (table, tables, tables.Rows.Changes, id, columns);
+        (_table, _tables, _asOf, _id, _columns) = (table, tables, tables.Rows.Changes.Copy(), id, columns);
         (Fixed, List, Low, High) = (id, id, id, KeyBytes.After(id));
         Rest = columns.IsEmpty
             ? [table.Shape.Parts[0]]

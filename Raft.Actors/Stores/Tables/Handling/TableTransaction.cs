@@ -9,6 +9,12 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class TableTransaction(RowTransaction rows, TableState before)
 {
+    /// <summary>The tables and messages that the present handler has written.</summary>
+    private readonly List<Shape> _written = [];
+
+    /// <summary>The types of the records with hidden values that it has removed, and a path for each.</summary>
+    private Dictionary<Type, string>? _removedHidden;
+
     private long _readRows, _readBytes;
 
     public RowTransaction Rows => rows;
@@ -32,23 +38,20 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
-    /// <summary>The tables and messages that the present handler has written.</summary>
-    private HashSet<Shape> Written => field ??= new(ReferenceEqualityComparer.Instance);
-
-    /// <summary>The types of the records with hidden values that it has removed, and a path for each.</summary>
-    private Dictionary<Type, string> RemovedHidden => field ??= [];
-
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
     public void Writes(Shape own)
     {
-        if (Written.Add(own))
+        if (_written.Contains<Shape>(own, ReferenceEqualityComparer.Instance))
+            return;
+        _written.Add(own);
+        if (_removedHidden is not null)
             RefuseMoves();
     }
 
     /// <summary>The handler removes a row in which a record has a hidden value.</summary>
     public void RemovesHidden(Type record, string path)
     {
-        if (RemovedHidden.TryAdd(record, path))
+        if ((_removedHidden ??= []).TryAdd(record, path))
             RefuseMoves();
     }
 
@@ -67,8 +70,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     {
         (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
-        Written.Clear();
-        RemovedHidden.Clear();
+        _written.Clear();
+        _removedHidden = null;
     }
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>
@@ -156,9 +159,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>
     private void RefuseMoves()
     {
-        foreach (var (record, path) in RemovedHidden)
+        foreach (var (record, path) in _removedHidden!)
         {
-            if (Written.Any(target => target.Flatten().Any(part => part.Source == record)))
+            if (_written.Exists(target => target.Flatten().Any(part => part.Source == record)))
                 throw Fail(StoredJson.WouldLose(path));
         }
     }

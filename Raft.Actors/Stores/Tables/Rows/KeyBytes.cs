@@ -77,6 +77,15 @@ internal static class KeyBytes
         return to.Byte((byte)~flip).Byte((byte)((length >> 8) ^ flip)).Byte((byte)(length ^ flip)).Raw(bytes);
     }
 
+    /// <summary>The same bytes, without an allocation.</summary>
+    public static CompactWriter Integer(this CompactWriter to, long number)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(long)];
+        System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        var length = ((64 - (int)long.LeadingZeroCount(number < 0 ? ~number : number)) / 8) + 1;
+        return to.Byte((byte)((0x80 + length) ^ (number < 0 ? 0xFF : 0))).Raw(bytes[^length..]);
+    }
+
     private static CompactWriter Atom(CompactWriter to, JsonElement value, string type) => type switch
     {
         nameof(String) or nameof(Char) => to.Characters(Read<string>(value)).Byte(0),
@@ -91,9 +100,8 @@ internal static class KeyBytes
         nameof(DateOnly) => to.Integer(Read<DateOnly>(value).DayNumber),
         nameof(TimeOnly) => to.Integer(Read<TimeOnly>(value).Ticks),
         nameof(TimeSpan) => to.Integer(Read<TimeSpan>(value).Ticks),
-        _ => to.Integer(value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var small)
-            ? small
-            : BigInteger.Parse(value.ToString(), System.Globalization.CultureInfo.InvariantCulture)),
+        _ when value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var small) => to.Integer(small),
+        _ => to.Integer(BigInteger.Parse(value.ToString(), System.Globalization.CultureInfo.InvariantCulture)),
     };
 
     /// <summary>Reads an atom. Unlike the methods of its element, this keeps half of a surrogate pair.</summary>

@@ -7,7 +7,10 @@ namespace Raft.Actors.Machines;
 internal static class PendingWorkRows
 {
     /// <summary>The rows that lead from one state to another, which has noted what was touched.</summary>
-    public static IEnumerable<Row> Between(PendingWork before, PendingWork after)
+    public static IEnumerable<Row> Between(PendingWork before, PendingWork after) =>
+        ReferenceEquals(before, after) && !after.Touched!.Any() ? [] : Changes(before, after);
+
+    private static IEnumerable<Row> Changes(PendingWork before, PendingWork after)
     {
         foreach (var touched in after.Touched!.Distinct())
             yield return touched is EffectId id ? RowOf(id, after.EffectOf(id)) : RowOf((string)touched, after);
@@ -25,8 +28,10 @@ internal static class PendingWorkRows
     /// <summary>
     /// Takes the changes in some rows. All removals come first, so that no limit is exceeded on the way.
     /// </summary>
-    public static PendingWork Read(PendingWork work, IReadOnlyList<Row> rows) =>
-        rows.Aggregate(rows.Aggregate(work, Without), With);
+    public static PendingWork Read(PendingWork work, Row[] rows) =>
+        Array.Exists(rows, row => MetaRows.KindOf(row) >= MetaKind.Totals)
+            ? rows.Aggregate(rows.Aggregate(work, Without), With)
+            : work;
 
     private static PendingWork Without(PendingWork work, Row row) => MetaRows.KindOf(row) switch
     {

@@ -2,34 +2,38 @@ using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>
-/// Written and deleted rows of all tables. It is immutable, so a savepoint or a range just keeps one.
-/// </summary>
-/// <param name="Tree">The rows.</param>
-/// <param name="Bytes">Their size in a result.</param>
-internal sealed record RowChanges(SortedTree<Row, Row> Tree, long Bytes)
+/// <summary>Written and deleted rows of all tables.</summary>
+internal sealed class RowChanges(RowTree? rows = null)
 {
-    public static readonly RowChanges None = new(SortedTree<Row, Row>.Empty, 0);
+    private readonly RowTree _rows = rows ?? new();
 
-    private static readonly Comparer<Row> Order = Comparer<Row>.Create((one, other) =>
-        one.Table.Number == other.Table.Number ? Row.Order.Compare(one, other) : one.Table.Number - other.Table.Number);
+    /// <summary>Their size in a result.</summary>
+    public long Bytes { get; private set; }
 
-    public IEnumerable<Row> All => Tree.Items().Select(item => item.Value);
+    public IEnumerable<Row> All => _rows.All;
 
-    public Row? Find(Row key) => Tree.TryFind(key, Order, out var found) ? found : null;
+    /// <summary>The changes so far, for a savepoint or a range. It copies no row.</summary>
+    public RowChanges Copy() => new(_rows.Copy()) { Bytes = Bytes };
 
-    public RowChanges With(Row row) => new(
-        Tree.With(row, row, Order, out var isNew),
-        Bytes + TableResult.SizeOf(row) - (isNew ? 0 : TableResult.SizeOf(Find(row)!)));
+    public Row? Find(Row key) => _rows.Find(key);
+
+    public void Put(Row row) =>
+        Bytes += TableResult.SizeOf(row) - (_rows.Put(row) is { } old ? TableResult.SizeOf(old) : 0);
 
     /// <summary>Removes a change, unless a later one has replaced it.</summary>
-    public RowChanges Without(Row row) =>
-        Find(row) == row ? new(Tree.Without(row, Order), Bytes - TableResult.SizeOf(row)) : this;
+    public void Remove(Row row)
+    {
+        if (Find(row) == row)
+        {
+            _rows.Remove(row);
+            Bytes -= TableResult.SizeOf(row);
+        }
+    }
 
-    /// <summary>The changes from one key up to, and not including, another.</summary>
-    public IEnumerable<Row> Between(Row low, Row high, bool isDescending) => Tree
-        .Items(row => Order.Compare(row, low) < 0 ? -1 : Order.Compare(row, high) < 0 ? 0 : 1, isDescending)
-        .Select(item => item.Value);
+    /// <summary>The changes from one key up to another, which no row has.</summary>
+    public IEnumerable<Row> Between(Row low, Row high, bool isDescending) => _rows
+        .From(isDescending ? high : low, isDescending ? Row.Backward : Row.Forward)
+        .TakeWhile(row => row.Table == low.Table && row.IsBetween(low, high));
 }
 
 /// <summary>
@@ -38,19 +42,21 @@ internal sealed record RowChanges(SortedTree<Row, Row> Tree, long Bytes)
 /// </summary>
 internal sealed class UnappliedResults
 {
-    private readonly Queue<(long Index, long Term, IReadOnlyList<Row> Rows)> _waiting = new();
+    private readonly Queue<(long Index, long Term, TableResult Result)> _waiting = new();
 
-    public RowChanges Rows { get; private set; } = RowChanges.None;
+    public RowChanges Rows { get; private set; } = new();
 
     /// <summary>The state after the last of them, or null if there is none.</summary>
     public TableState? Latest { get; private set; }
 
     public long Bytes => Rows.Bytes;
 
-    public void Add(CommandContext context, IReadOnlyList<Row> rows, TableState after)
+    public void Add(CommandContext context, TableResult result, TableState after)
     {
-        _waiting.Enqueue((context.Index, context.Term, rows));
-        (Rows, Latest) = (rows.Aggregate(Rows, (all, row) => all.With(row)), after);
+        _waiting.Enqueue((context.Index, context.Term, result));
+        Latest = after;
+        foreach (var row in result.Rows)
+            Rows.Put(row);
     }
 
     public void Applied(CommandContext context)
@@ -58,14 +64,17 @@ internal sealed class UnappliedResults
         // The same index and term mean the same log up to here (§5.3).
         if (_waiting.TryDequeue(out var first) && (first.Index, first.Term) == (context.Index, context.Term)
             && _waiting.Count > 0)
-            Rows = first.Rows.Aggregate(Rows, (all, row) => all.Without(row));
-        else
+        {
+            foreach (var row in first.Result.Rows)
+                Rows.Remove(row);
+        }
+        else if (Latest is not null)
             Clear();
     }
 
     public void Clear()
     {
         _waiting.Clear();
-        (Rows, Latest) = (RowChanges.None, null);
+        (Rows, Latest) = (new(), null);
     }
 }

@@ -8,13 +8,12 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
 {
     private const int FirstChunk = 4, MaxChunk = 512, MaxChunkBytes = 1 << 20;
 
-    private readonly RowChanges _unapplied = unapplied ?? RowChanges.None;
     private Exception? _diskFailure;
 
-    /// <summary>Its own changes. Assign an earlier value to undo the later ones.</summary>
-    public RowChanges Changes { get; set; } = RowChanges.None;
+    /// <summary>Its own changes. Assign an earlier copy to undo the later ones.</summary>
+    public RowChanges Changes { get; set; } = new();
 
-    public void Put(Row row) => Changes = Changes.With(row);
+    public void Put(Row row) => Changes.Put(row);
 
     public void Delete(Row row) => Put(Row.Key(row.Table, row.Name, row.Number));
 
@@ -29,14 +28,14 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
     public Exception Damage(string problem) => _diskFailure = applied.DamageOf(problem);
 
     /// <param name="key">The key.</param>
-    /// <param name="asOf">An earlier value of <see cref="Changes"/>, or null.</param>
+    /// <param name="asOf">An earlier copy of <see cref="Changes"/>, or null.</param>
     public Row? Find(Row key, RowChanges? asOf = null)
     {
-        if (((asOf ?? Changes).Find(key) ?? _unapplied.Find(key)) is { } changed)
+        if (((asOf ?? Changes).Find(key) ?? unapplied?.Find(key)) is { } changed)
             return changed.IsDeleted ? null : changed;
         try
         {
-            return applied.Find(key.Table, key.Name, key.Number);
+            return applied.Find(key);
         }
         catch (Exception broken)
         {
@@ -47,7 +46,7 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
 
     /// <summary>The rows whose names have a prefix, after the one with a given name if that has any bytes.</summary>
     public IEnumerable<Row> WithPrefix(RowTable table, byte[] prefix, ReadOnlyMemory<byte> after = default) =>
-        Between(table, after.IsEmpty ? prefix : [.. after.Span, 0], KeyBytes.After(prefix), false, Changes);
+        Between(table, after.IsEmpty ? prefix : [.. after.Span, 0], KeyBytes.After(prefix), false, Changes.Copy());
 
     /// <summary>
     /// The rows from one name up to, and not including, another. It reads them in chunks, because an abandoned cursor
@@ -72,9 +71,8 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
     private IEnumerable<Row> Merged(Row low, Row high, bool isDescending, RowChanges own)
     {
         var direction = isDescending ? Row.Backward : Row.Forward;
-        var stored = applied.Merged(isDescending ? high : low, direction)
-            .TakeWhile(row => Row.Order.Compare(row, low) >= 0 && Row.Order.Compare(row, high) < 0);
-        var logged = RowLayer.Over(_unapplied.Between(low, high, isDescending), stored, direction);
+        var stored = applied.Merged(isDescending ? high : low, direction).TakeWhile(row => row.IsBetween(low, high));
+        var logged = RowLayer.Over(unapplied?.Between(low, high, isDescending) ?? [], stored, direction);
         return RowLayer.Over(own.Between(low, high, isDescending), logged, direction).Where(row => !row.IsDeleted);
     }
 

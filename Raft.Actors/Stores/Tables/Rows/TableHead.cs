@@ -86,7 +86,8 @@ internal static class MetaRows
     public static Row Key(MetaKind kind, long number = 0, ReadOnlySpan<byte> rest = default) =>
         Row.Key(TableHead.Meta, (byte[])[(byte)kind, .. rest], number);
 
-    public static MetaKind? KindOf(Row row) => row.Table == TableHead.Meta ? (MetaKind)row.Name.Span[0] : null;
+    public static MetaKind? KindOf(Row row) =>
+        row.Table.Number == TableHead.Meta.Number ? (MetaKind)row.Name.Span[0] : null;
 
     /// <summary>The row with this key and a value.</summary>
     public static Row With(this Row key, ReadOnlyMemory<byte> value) => new(key.Table, key.Name, key.Number, value);

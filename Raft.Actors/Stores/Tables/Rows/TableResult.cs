@@ -24,7 +24,7 @@ internal enum ResultOutcome : byte
 /// <param name="Reply">The reply; or the name of the leader that needs an upgrade.</param>
 /// <param name="Rows">The rows to write and to delete.</param>
 internal sealed record TableResult(
-    MachineEntry Cause, long Previous, ResultOutcome Outcome, ReadOnlyMemory<byte> Reply, IReadOnlyList<Row> Rows)
+    MachineEntry Cause, long Previous, ResultOutcome Outcome, ReadOnlyMemory<byte> Reply, Row[] Rows)
 {
     /// <summary>The most bytes that a row takes beside its name and its value.</summary>
     public const int RowOverhead = 20;
@@ -43,15 +43,19 @@ internal sealed record TableResult(
     {
         if (!TableMessages.IsResult(payload))
             throw TableHead.OtherMachine();
-        var (from, rows) = (new CompactReader(payload[TableMessages.ResultMark.Length..]), new List<Row>());
+        var from = new CompactReader(payload[TableMessages.ResultMark.Length..]);
         var result = new TableResult(
             MachineEntry.Read(from.Blob()), from.Number(), (ResultOutcome)from.UpTo((byte)ResultOutcome.NeedsUpgrade),
-            from.Blob().ToArray(), rows);
-        for (var left = from.Number(); left > 0 && !from.Broken; left--)
+            from.Blob().ToArray(), new Row[Math.Min(from.Number(), payload.Length)]);
+        for (var at = 0; at < result.Rows.Length && !from.Broken; at++)
         {
             var table = TableHead.Layout.Tables[from.UpTo(TableHead.Receipts.Number)];
-            var (name, number) = (from.Blob().ToArray(), from.Number());
-            rows.Add(from.Flag() ? Row.Key(table, name, number) : new Row(table, name, number, from.Blob().ToArray()));
+            var (name, number, isDeleted) = (from.Blob(), from.Number(), from.Flag());
+            var value = isDeleted ? default : from.Blob();
+            ReadOnlyMemory<byte> both = (byte[])[.. name.Span, .. value.Span];
+            result.Rows[at] = isDeleted
+                ? Row.Key(table, both, number)
+                : new Row(table, both[..name.Length], number, both[name.Length..]);
         }
 
         if (!from.Complete)
@@ -64,7 +68,7 @@ internal sealed record TableResult(
     public ReadOnlyMemory<byte> Write()
     {
         var to = new CompactWriter(Reply.Length + Rows.Sum(SizeOf) + 64).Raw(TableMessages.ResultMark)
-            .Blob(Cause.Write().Span).Number(Previous).Byte((byte)Outcome).Blob(Reply.Span).Number(Rows.Count);
+            .Blob(Cause.Write().Span).Number(Previous).Byte((byte)Outcome).Blob(Reply.Span).Number(Rows.Length);
         foreach (var row in Rows)
         {
             to.Byte(row.Table.Number).Blob(row.Name.Span).Number(row.Number).Flag(row.IsDeleted);

@@ -43,7 +43,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         {
             if (done == tables.RowsOfAChore || (done > 0 && Math.Max(read, tables.Rows.Changes.Bytes) > StepBytes))
                 return job;
-            var savepoint = tables.Rows.Changes;
+            var savepoint = tables.Rows.Changes.Copy();
             try
             {
                 if (handle(row) is { } violation)

@@ -158,7 +158,8 @@ internal sealed class BesidePostgres : IAsyncDisposable
             var (before, own) = (await ProcessUsage.WhenQuiet(processes), Environment.CpuUsage.TotalTime);
             var (calls, callers) = (await run(), (Environment.CpuUsage.TotalTime - own).TotalSeconds);
             var after = await ProcessUsage.WhenQuiet(processes);
-            _runs.Add((calls, after.CpuSeconds - before.CpuSeconds + callers, after.WrittenBytes - before.WrittenBytes));
+            _runs.Add(
+                (calls, after.CpuSeconds - before.CpuSeconds + callers, after.WrittenBytes - before.WrittenBytes));
         });
 
         public string Describe(Entrant ours)

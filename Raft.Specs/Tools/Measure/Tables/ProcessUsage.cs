@@ -7,7 +7,7 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
 {
     private const double TicksPerSecond = 100;
 
-    /// <summary>Waits until background work has ended, so that it counts for these processes and slows no other.</summary>
+    /// <summary>Waits until background work has ended, so that it counts here and slows no rival.</summary>
     public static async Task<ProcessUsage> WhenQuiet(int[] processes)
     {
         var last = Of(processes);

@@ -11,7 +11,7 @@ using static Raft.Specs.Tools.Measure.Reservations;
 
 namespace Raft.Specs.Tools.Measure;
 
-/// <summary>A service with <see cref="Reservations"/>. HTTP only starts the callers, which run in its process.</summary>
+/// <summary>A service with <see cref="Reservations"/>. HTTP only starts the callers in its process.</summary>
 internal static class TableProcess
 {
     public const string Verb = "table-process", Group = "shop";

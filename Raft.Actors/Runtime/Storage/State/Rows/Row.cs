@@ -49,6 +49,9 @@ internal sealed class Row
     public static Row Key(RowTable table, ReadOnlyMemory<byte> name = default, long number = 0) =>
         new(table, name, number);
 
+    /// <summary>Whether it is from one key up to, and not including, another.</summary>
+    public bool IsBetween(Row low, Row high) => Order.Compare(this, low) >= 0 && Order.Compare(this, high) < 0;
+
     private sealed class KeyOrder : IComparer<Row>
     {
         public int Compare(Row? x, Row? y) =>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Raft.Actors.Storage.State;
 
 /// <summary>The rows that have changed since a commit, in memory.</summary>
@@ -8,19 +6,19 @@ internal sealed class RowLayer
     /// <summary>The objects of a row, of its place in the tree, and of a small value.</summary>
     private const int Overhead = 144;
 
-    private readonly ImmutableSortedSet<Row>.Builder[] _tables;
+    private readonly RowTree[] _tables;
 
     public RowLayer(RowLayout layout) =>
-        _tables = [.. layout.Tables.Select(_ => ImmutableSortedSet.CreateBuilder(Row.Order))];
+        _tables = [.. layout.Tables.Select(_ => new RowTree())];
 
     private RowLayer(RowLayer other) =>
-        (_tables, Bytes) = (Array.ConvertAll(other._tables, rows => rows.ToImmutable().ToBuilder()), other.Bytes);
+        (_tables, Bytes) = (Array.ConvertAll(other._tables, rows => rows.Copy()), other.Bytes);
 
     /// <summary>The memory of the rows.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>All rows in order, also the deleted ones.</summary>
-    public IEnumerable<Row> All => _tables.SelectMany(rows => rows.ToImmutable());
+    public IEnumerable<Row> All => _tables.SelectMany(rows => rows.All);
 
     /// <summary>Merges sorted rows of one table. An upper row hides the lower one with its key.</summary>
     public static IEnumerable<Row> Over(IEnumerable<Row> upper, IEnumerable<Row> lower, int direction)
@@ -48,16 +46,10 @@ internal sealed class RowLayer
     /// <summary>A copy that shares the memory. Any threads may read it, as long as none changes it.</summary>
     public RowLayer Copy() => new(this);
 
-    public Row? Find(Row key) => _tables[key.Table.Number].TryGetValue(key, out var found) ? found : null;
+    public Row? Find(Row key) => _tables[key.Table.Number].Find(key);
 
     /// <summary>The rows of a table from a key on, also the deleted ones. Later changes do not affect them.</summary>
-    public IEnumerable<Row> From(Row key, int direction)
-    {
-        var rows = _tables[key.Table.Number].ToImmutable();
-        var at = rows.IndexOf(key);
-        for (at = at >= 0 ? at : ~at + Math.Min(0, direction); at >= 0 && at < rows.Count; at += direction)
-            yield return rows[at];
-    }
+    public IEnumerable<Row> From(Row key, int direction) => _tables[key.Table.Number].From(key, direction);
 
     /// <summary>
     /// Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.
@@ -68,17 +60,14 @@ internal sealed class RowLayer
     {
         var rows = _tables[row.Table.Number];
         row.IsNew = isNew;
-        if (!isNew || !rows.Add(row))
+        if (rows.Put(row) is { } old)
         {
-            if (Find(row) is { } old)
+            (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
+            if (row.IsDeleted && old.IsNew)
             {
-                rows.Remove(old);
-                (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
-                if (row.IsDeleted && old.IsNew)
-                    return;
+                rows.Remove(row);
+                return;
             }
-
-            rows.Add(row);
         }
 
         Bytes += BytesOf(row);

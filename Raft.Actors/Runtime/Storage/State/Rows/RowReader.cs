@@ -12,6 +12,20 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
 
     public Database Database => database;
 
+    /// <summary>
+    /// Whether its searches share one transaction, which saves locking the file for each. That hides later commits and
+    /// holds up checkpoints, so turn it off before the file changes.
+    /// </summary>
+    public bool KeepsView
+    {
+        get;
+        set
+        {
+            if (!(field = value) && database.IsInTransaction)
+                database.Run("ROLLBACK");
+        }
+    }
+
     /// <summary>Binds the parameters of <see cref="RowTable.KeyCondition"/>.</summary>
     public static Statement BindKey(Statement statement, Row key) =>
         (key.Table.HasNames ? statement.Bind(4, key.Name.Span) : statement).Bind(1, key.Number);
@@ -27,6 +41,8 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
 
     public Row? Find(Row key)
     {
+        if (KeepsView && !database.IsInTransaction)
+            database.Run("BEGIN");
         var select = _unused[PlaceOf(key, Exact)] ??= database.Prepare(SelectOf(key.Table, Exact));
         try
         {

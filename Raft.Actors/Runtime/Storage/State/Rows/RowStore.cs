@@ -26,6 +26,7 @@ internal sealed class RowStore<THead> : IDisposable
         using (var view = file.OpenView())
             _head = view.View<THead>().Head;
         (File, _reader, HeadOnDisk) = (file, file.OpenReader(), _head);
+        KeepView(true);
     }
 
     /// <summary>Hold it for a whole command, and while you use <see cref="View"/>.</summary>
@@ -116,6 +117,14 @@ internal sealed class RowStore<THead> : IDisposable
         }
     }
 
+    /// <inheritdoc cref="StateFile.Shrink"/>
+    public void Shrink()
+    {
+        KeepView(false);
+        File?.Shrink();
+        KeepView(true);
+    }
+
     public void Dispose()
     {
         lock (Gate)
@@ -130,10 +139,18 @@ internal sealed class RowStore<THead> : IDisposable
 
     private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
     {
+        KeepView(false);
         (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
             (_reader, _captured, HeadOnDisk) = (reader, null, changes.Head);
+        KeepView(true);
+    }
+
+    private void KeepView(bool keeps)
+    {
+        lock (Gate)
+            _reader?.KeepsView = keeps;
     }
 
     private void Discard()

@@ -8,11 +8,10 @@ namespace Raft.Actors.Storage.State;
 internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowLayer? Captured, RowReader? Disk)
     where THead : struct, IRowHead<THead>
 {
-    public Row? Find(RowTable table, ReadOnlyMemory<byte> name, long number = 0)
-    {
-        var key = Row.Key(table, name, number);
-        return (Recent.Find(key) ?? Captured?.Find(key) ?? Disk?.Find(key)) is { IsDeleted: false } row ? row : null;
-    }
+    public Row? Find(RowTable table, ReadOnlyMemory<byte> name, long number = 0) => Find(Row.Key(table, name, number));
+
+    public Row? Find(Row key) =>
+        (Recent.Find(key) ?? Captured?.Find(key) ?? Disk?.Find(key)) is { IsDeleted: false } row ? row : null;
 
     /// <summary>The row that another one refers to.</summary>
     /// <exception cref="InvalidDataException">It is missing, so the file is damaged.</exception>
