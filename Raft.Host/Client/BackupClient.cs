@@ -18,19 +18,33 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
     /// <summary>The refusal of the versions before 0.1.0, whose download cannot catch up.</summary>
     private const string TakesNoConsistency = "There is no parameter 'consistency' here.";
 
-    /// <summary>Writes the backup of one node to a file. After a broken transfer it begins again.</summary>
+    /// <summary>Takes one transfer. Returns false if it has broken, and another one may begin.</summary>
+    /// <param name="read">Reads the next bytes. It returns 0 at the end, and null if the transfer has broken.</param>
+    public delegate Task<bool> Receiver(Func<Memory<byte>, Task<int?>> read);
+
+    /// <summary>A receiver that replaces the content of a file.</summary>
+    public static Receiver Into(Stream file) => async read =>
+    {
+        file.SetLength(0);
+        var buffer = new byte[BufferBytes];
+        int? count;
+        while ((count = await read(buffer)) > 0)
+            await file.WriteAsync(buffer.AsMemory(0, count.Value));
+        return count == 0;
+    };
+
+    /// <summary>Downloads the backup of one node. After a broken transfer it begins again.</summary>
     /// <param name="consistency">
     /// The query of a read. Without <c>consistency=stale</c> the backup has everything that was committed before, so
     /// there must be a leader.
     /// </param>
-    /// <param name="target">Gets the bytes. It must be able to seek.</param>
+    /// <param name="target">Gets the bytes.</param>
     /// <param name="cancel">Cancels the download.</param>
     /// <returns>A success with the node that sent the backup, or the problem.</returns>
-    public async Task<HttpAnswer> Save(string consistency, Stream target, CancellationToken cancel)
+    public async Task<HttpAnswer> Save(string consistency, Receiver target, CancellationToken cancel)
     {
         for (var attempt = 1; ; attempt++)
         {
-            target.SetLength(0);
             // The node that answers this read has applied everything that was committed before it.
             var members = await cluster.Get("/v1/members" + consistency, cancel);
             if (members is not { Ok: true, From: { } node })
@@ -45,19 +59,18 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
         }
     }
 
-    /// <summary>Writes the backup of a shard to a file, from the first process that can take it.</summary>
+    /// <summary>Downloads the backup of a shard, from the first process that can take it.</summary>
     /// <param name="paths">The shard's path in each process.</param>
     /// <param name="consistency">The query of a read.</param>
-    /// <param name="target">Gets the bytes. It must be able to seek.</param>
+    /// <param name="target">Gets the bytes.</param>
     /// <param name="cancel">Cancels the download.</param>
     /// <returns>A success, or the problem of the first process.</returns>
     public async Task<HttpAnswer> SaveShard(
-        IEnumerable<Uri> paths, string consistency, Stream target, CancellationToken cancel)
+        IEnumerable<Uri> paths, string consistency, Receiver target, CancellationToken cancel)
     {
         HttpAnswer? first = null;
         foreach (var path in paths)
         {
-            target.SetLength(0);
             var answer = await Download(new NodeView(path, null, null, false), path, consistency, target, cancel);
             if (answer.Ok)
                 return answer;
@@ -73,7 +86,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
             : asked;
 
     private async Task<HttpAnswer> Download(
-        NodeView node, Uri address, string query, Stream target, CancellationToken cancel)
+        NodeView node, Uri address, string query, Receiver target, CancellationToken cancel)
     {
         var (answer, refusal) = await cluster.Open(
             address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,
@@ -84,23 +97,24 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
         {
             await using var source = await answer.Content.ReadAsStreamAsync(cancel);
             using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            var buffer = new byte[BufferBytes];
-            while (true)
+            return await target(Read)
+                ? HttpAnswer.Streamed() with { From = SenderOf(answer, node) }
+                : HttpAnswer.Unavailable($"{node.Address.Authority} did not send the whole backup");
+
+            async Task<int?> Read(Memory<byte> buffer)
             {
-                int count;
                 try
                 {
                     silence.CancelAfter(timeout);
-                    count = await source.ReadAsync(buffer, silence.Token);
+                    var count = await source.ReadAsync(buffer, silence.Token);
+                    silence.CancelAfter(Timeout.InfiniteTimeSpan);      // a slow receiver is no silent sender
+                    return count;
                 }
                 catch (Exception broken) when (broken is IOException or HttpRequestException
                     || (broken is OperationCanceledException && !cancel.IsCancellationRequested))
                 {
-                    return HttpAnswer.Unavailable($"{node.Address.Authority} did not send the whole backup");
+                    return null;
                 }
-                if (count == 0)
-                    return HttpAnswer.Streamed() with { From = SenderOf(answer, node) };
-                await target.WriteAsync(buffer.AsMemory(0, count), cancel);
             }
         }
     }

@@ -246,7 +246,9 @@ internal static class DurableFile
         /// Whether a <see cref="NodeLock"/> rules out other writers. Otherwise each needs a part of its own, or one
         /// would publish what another has half written.
         /// </param>
-        public UnfinishedFile(string path, bool replaces, bool isPrivate = true, bool isLocked = false)
+        /// <param name="share">Lets SQLite write the part, whose name is that of the <see cref="Stream"/>.</param>
+        public UnfinishedFile(
+            string path, bool replaces, bool isPrivate = true, bool isLocked = false, FileShare share = FileShare.None)
         {
             _isNew = !File.Exists(path);
             if (!_isNew && !replaces)
@@ -258,8 +260,8 @@ internal static class DurableFile
             else
                 DeleteAbandoned(_path);
             Stream = isPrivate || !_isNew
-                ? OwnFile.Open(_part, FileMode.CreateNew)
-                : new FileStream(_part, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None);
+                ? OwnFile.Open(_part, FileMode.CreateNew, share)
+                : new FileStream(_part, FileMode.CreateNew, FileAccess.ReadWrite, share);
         }
 
         /// <summary>The content. It can be written and read, and can seek.</summary>

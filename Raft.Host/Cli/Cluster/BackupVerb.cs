@@ -111,7 +111,7 @@ internal sealed class BackupVerb : ClientVerb
             var client = new BackupClient(cluster, TimeoutOf(line));
             if (Set is { } set)
                 return await SaveSet(line, set, client, file, output, cancel);
-            var answer = await client.Save(_consistency.Query(line), output.Stream, cancel);
+            var answer = await client.Save(_consistency.Query(line), BackupClient.Into(output.Stream), cancel);
             if (!answer.Ok)
                 return Refused(line, answer);
             // Check the backup before it gets its name: the transfer may have damaged it.
@@ -143,7 +143,8 @@ internal sealed class BackupVerb : ClientVerb
         {
             progress.Report(done);
             using var part = new DurableFile.UnfinishedFile(file, replaces: false);
-            var answer = await client.SaveShard(set.PathsOf(shard), _consistency.Query(line), part.Stream, cancel);
+            var answer = await client.SaveShard(
+                set.PathsOf(shard), _consistency.Query(line), BackupClient.Into(part.Stream), cancel);
             if (!answer.Ok)
                 return Refused(line, answer with
                 {

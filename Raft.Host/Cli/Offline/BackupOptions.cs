@@ -82,7 +82,8 @@ internal sealed class BackupOptions
         }
     }
 
-    private static FileStream Open(string path)
+    /// <summary>Opens a file that can seek.</summary>
+    public static FileStream Open(string path)
     {
         if (path.Length == 0)
             throw new UsageException("FILE is empty: add the name of the file");

@@ -35,6 +35,7 @@ public sealed class FileWritingSpecs
         ("/DurableFile.cs", Changes), ("/NativeFiles.cs", Changes), ("/OwnFile.cs", [.. Opens, .. Folders, .. Deletes]),
         ("/SqliteFile.cs", Sqlite), ("/CheckedFiles.cs", Sqlite),
         ("/RecordTable.cs", Sqlite),            // only reads
+        ("/ExportDatabase.cs", Sqlite),         // fills a DurableFile.UnfinishedFile
         // These only read.
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens), ("/OpenedFile.cs", ["NativeFiles::IdentityOf"]),
         ("/UnlockedJournal.cs", Opens),

@@ -18,6 +18,10 @@ internal static class StoredJson
 
     private const int MaxDepth = 320;
 
+    // Not those of JsonFormat, which needs reflection: the native program completes rows for an export.
+    private static readonly JsonWriterOptions Writing =
+        new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = MaxDepth };
+
     public static JsonElement Parse(ReadOnlyMemory<byte> json) =>
         JsonElement.Parse(json.Span, new() { MaxDepth = MaxDepth });
 
@@ -241,7 +245,7 @@ internal static class StoredJson
     private static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        using (var to = new Utf8JsonWriter(bytes, JsonFormat.OfStorable(null).Writing with { MaxDepth = MaxDepth }))
+        using (var to = new Utf8JsonWriter(bytes, Writing))
             write(to);
         return bytes.WrittenMemory;
     }

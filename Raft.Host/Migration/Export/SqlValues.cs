@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Raft.Actors.Machines;
+using SQLitePCL;
+
+namespace Raft.Host.Migration;
+
+/// <summary>How a stored value appears in a column.</summary>
+internal enum SqlForm
+{
+    Text,
+    Guid,
+    Integer,
+    Real,
+    Numeric,
+    WallTime,
+    UtcTime,
+    Seconds,
+    Bytes,
+
+    /// <summary>Whatever a user's converter has written.</summary>
+    Any,
+}
+
+/// <summary>Turns stored JSON into values that SQL compares as the application does.</summary>
+internal static class SqlValues
+{
+    /// <summary>A number can be opaque because it is stored in quotes. Its column converts such text.</summary>
+    public static SqlForm FormOf(Shape shape) => (shape.Kind, shape.Type) switch
+    {
+        (not (ShapeKind.Atom or ShapeKind.Opaque), _) => SqlForm.Text,
+        (_, "Boolean" or "Byte" or "SByte" or "Int16" or "UInt16" or "Int32" or "UInt32" or "Int64") => SqlForm.Integer,
+        (_, "Decimal" or "UInt64" or "Int128" or "UInt128" or "BigInteger") => SqlForm.Numeric,
+        (_, "Single" or "Double") => SqlForm.Real,
+        (ShapeKind.Opaque, _) => SqlForm.Any,
+        (_, nameof(Guid)) => SqlForm.Guid,
+        (_, nameof(DateTime)) => SqlForm.WallTime,
+        (_, nameof(DateTimeOffset)) => SqlForm.UtcTime,
+        (_, nameof(TimeSpan)) => SqlForm.Seconds,
+        (_, nameof(RaftBytes)) => SqlForm.Bytes,
+        _ => SqlForm.Text,
+    };
+
+    public static string TypeOf(SqlForm form) => form switch
+    {
+        SqlForm.Integer => "INTEGER",
+        SqlForm.Real or SqlForm.Seconds => "REAL",
+        SqlForm.Numeric => "NUMERIC",
+        SqlForm.Bytes => "BLOB",
+        SqlForm.Guid => "TEXT COLLATE NOCASE",          // JSON has lower case, and EF Core searches in upper case
+        SqlForm.Any => "",
+        _ => "TEXT",
+    };
+
+    /// <summary>Binds the reader's present token, which is a single value. Returns SQLite's code.</summary>
+    public static int Bind(sqlite3_stmt to, int at, SqlForm form, ref Utf8JsonReader json) => json.TokenType switch
+    {
+        JsonTokenType.Null => raw.SQLITE_OK,
+        JsonTokenType.True or JsonTokenType.False => raw.sqlite3_bind_int(to, at, json.GetBoolean() ? 1 : 0),
+        JsonTokenType.Number => json.TryGetInt64(out var whole)
+            ? raw.sqlite3_bind_int64(to, at, whole)
+            : raw.sqlite3_bind_double(to, at, json.GetDouble()),
+        _ => form switch
+        {
+            SqlForm.UtcTime => BindTime(to, at, json.GetDateTimeOffset().UtcDateTime),
+            SqlForm.WallTime => BindTime(to, at, json.TryGetDateTime(out var time) ? time : Local(json.GetString()!)),
+            SqlForm.Seconds => raw.sqlite3_bind_double(
+                to, at, TimeSpan.ParseExact(json.GetString()!, "c", CultureInfo.InvariantCulture).TotalSeconds),
+            SqlForm.Bytes => raw.sqlite3_bind_blob(to, at, json.GetBytesFromBase64()),
+            SqlForm.Real when double.TryParse(
+                json.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var named) =>
+                raw.sqlite3_bind_double(to, at, named),
+            _ => raw.sqlite3_bind_text(to, at, json.ValueIsEscaped ? Unescaped(ref json) : json.ValueSpan),
+        },
+    };
+
+    private static DateTime Local(string text) =>
+        DateTime.ParseExact(text.Split(' ')[0], "O", CultureInfo.InvariantCulture);
+
+    /// <summary>
+    /// Without trailing zeros, a time sorts correctly as text, and also equals the same time from SQLite's
+    /// <c>datetime()</c> or from EF Core.
+    /// </summary>
+    private static int BindTime(sqlite3_stmt to, int at, DateTime time)
+    {
+        Span<byte> text = stackalloc byte["2000-01-01T00:00:00.0000000".Length];
+        new DateTime(time.Ticks).TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
+        text["2000-01-01".Length] = (byte)' ';
+        return raw.sqlite3_bind_text(to, at, text.TrimEnd((byte)'0').TrimEnd((byte)'.'));
+    }
+
+    private static byte[] Unescaped(ref Utf8JsonReader json)
+    {
+        try
+        {
+            return Encoding.UTF8.GetBytes(json.GetString()!);
+        }
+        catch (InvalidOperationException)
+        {
+            // UTF-8 does not have half of a surrogate pair, so that becomes U+FFFD.
+            return Encoding.UTF8.GetBytes(Regex.Unescape(Encoding.UTF8.GetString(json.ValueSpan)));
+        }
+    }
+}
