@@ -92,6 +92,9 @@ public sealed record DashboardBody(string Node, IReadOnlyDictionary<string, stri
 
     /// <summary>Whether the client may see data and change the group.</summary>
     public bool? IsAdmin { get; init; }
+
+    /// <summary>True if the state machine is a <c>RaftTableMachine</c>. Otherwise absent.</summary>
+    public bool? HasTables { get; init; }
 }
 
 /// <summary>The address of the demo's remote control, and its token.</summary>

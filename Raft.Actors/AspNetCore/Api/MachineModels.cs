@@ -33,6 +33,7 @@ internal sealed record IndexChangedBody(long Index);
 [JsonSerializable(typeof(FailuresBody))]
 [JsonSerializable(typeof(DismissedBody))]
 [JsonSerializable(typeof(TablesBody))]
+[JsonSerializable(typeof(Actors.Machines.RowsPage))]
 [JsonSerializable(typeof(IndexChangedBody))]
 [JsonSerializable(typeof(ClockBody))]
 [JsonSerializable(typeof(ClockResetBody))]

@@ -8,19 +8,19 @@ import { Version } from "./version.js";
 
 const TITLES = {
   overview: "Overview", effects: "Effects", timers: "Timers", failures: "Failures", state: "State", journal: "Journal",
-  commands: "Commands", ring: "Ring and logs",
+  tables: "Tables", commands: "Commands", ring: "Ring and logs",
 };
-const OF_KIND = { machine: ["effects", "timers", "failures", "state"], journal: ["journal"] };
+const OF_KIND = { machine: ["effects", "timers", "failures", "state"], tables: ["tables", "effects", "timers", "failures"], journal: ["journal"] };
 
 export class Application {
   /**
-   * @param {{group: string, kind: string, isAdmin: boolean}} description
+   * @param {{group: string, kind: string, isAdmin: boolean, hasTables?: boolean}} description
    * @param {import("./model.js").Model} live
    */
-  constructor({ group, kind, isAdmin }, live) {
+  constructor({ group, kind, isAdmin, hasTables }, live) {
     document.title = `${group} · Raft`;
     byId("mode").before(el("a", { href: "../../", title: "All groups" }, "/"), `${group} `);
-    this.tabs = new Map(["overview", ...OF_KIND[kind] ?? [], "commands", "ring"].map((view) =>
+    this.tabs = new Map(["overview", ...OF_KIND[hasTables ? "tables" : kind] ?? [], "commands", "ring"].map((view) =>
       [view, el("a", { href: `#${view}` }, TITLES[view], el("span", { class: "badge" }))]));
     byId("views").append(...this.tabs.values());
     byId("views").hidden = false;

@@ -4,6 +4,7 @@
 import { brief, byId, code, count, el, link, set, setText, within, size } from "./dom.js";
 import { Effects } from "./effects.js";
 import { PagedList, read } from "./list.js";
+import { Tables } from "./tables.js";
 
 const COMMAND_LENGTH = 400;
 const DEEPEST_INDENT = 20;
@@ -21,10 +22,8 @@ export class Contents {
     this.result = el("div", { class: "result", role: "status" });
     this.element = el("section", { id: "contents", class: "card contents", "aria-labelledby": "h-contents" },
       el("div", { class: "head" }, this.title, this.tabs), this.place, this.result);
-    if (isAdmin)
-      this.list = new PagedList(this.element);
-    else
-      this.element.append(el("p", { class: "empty" }, "The state and the commands are only for users who may take a backup."));
+    this.isAdmin = isAdmin;
+    this.list = new PagedList(this.element);
   }
 
   /** Shows a view by the name in the page's address. */
@@ -32,16 +31,30 @@ export class Contents {
     setText(this.title, title);
     for (const part of [this.tabs, this.place, this.result])
       part.replaceChildren();
-    if (!this.list)
-      return;
+    this.list.element.hidden = !this.isAdmin && view !== "tables";
+    if (this.list.element.hidden)
+      return this.place.append(el("p", { class: "empty" }, "The state and the commands are only for users who may take a backup."));
     ({
       effects: () => new Effects(this, false), failing: () => new Effects(this, true), timers: () => this.#timers(),
       failures: () => this.#failures(), state: () => this.#state([]), journal: () => this.#ids(), commands: () => this.#commands(),
+      tables: () => new Tables(this),
     })[view]();
   }
 
   close() {
-    this.list?.close();
+    this.list.close();
+  }
+
+  /** Shows a text in a dialog, with its JSON indented. */
+  showText(title, text) {
+    setText(byId("h-entry"), title);
+    setText(byId("entry-text"), indented(text));
+    byId("entry").showModal();
+  }
+
+  async #showEntry(index) {
+    const { text, detail } = await read(`v1/commands/${index}`);
+    this.showText(`Entry ${count(index)}`, text ?? detail);
   }
 
   /** Shows a button for each view, and opens the first. */
@@ -55,7 +68,7 @@ export class Contents {
     choose(Object.keys(views)[0]);
   }
 
-  #search(label, find) {
+  search(label, find) {
     const field = el("input", { spellcheck: "false", autocomplete: "off", required: "", "aria-label": label, placeholder: label });
     const submit = (event) => {
       event.preventDefault();
@@ -67,7 +80,7 @@ export class Contents {
   #state(path) {
     const pointer = path.map((step) => `/${step.replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
     const steps = ["state", ...path].flatMap((step, at) => [at > 0 ? " / " : "", link(step, () => this.#state(path.slice(0, at)))]);
-    this.place.replaceChildren(el("nav", { "aria-label": "Path in the state" }, ...steps), this.#search("Key", (key) => this.#state([...path, key])));
+    this.place.replaceChildren(el("nav", { "aria-label": "Path in the state" }, ...steps), this.search("Key", (key) => this.#state([...path, key])));
     this.list.open({
       url: `v1/state?path=${encodeURIComponent(pointer)}`,
       empty: "It is empty.",
@@ -114,13 +127,13 @@ export class Contents {
       empty: "The log is empty.",
       headings: ["Entry", "Term", "Command"],
       cellsOf: ({ index, term, committed, text }) =>
-        [link(count(index), () => showEntry(index)), `${count(term)}${committed ? "" : ", not committed"}`, code(brief(text, COMMAND_LENGTH))],
+        [link(count(index), () => this.#showEntry(index)), `${count(term)}${committed ? "" : ", not committed"}`, code(brief(text, COMMAND_LENGTH))],
     });
   }
 
   #ids() {
     this.tabs.replaceChildren(el("button", { type: "button", onclick: () => this.#ids() }, "Refresh"));
-    this.place.replaceChildren(el("nav", {}, "The largest ids"), this.#search("Persistence id", (id) => this.#id(id)));
+    this.place.replaceChildren(el("nav", {}, "The largest ids"), this.search("Persistence id", (id) => this.#id(id)));
     this.list.open({
       url: "v1/journal/ids",
       once: true,
@@ -143,13 +156,6 @@ export class Contents {
     });
     this.#tabs({ Events: show("events"), Snapshots: show("snapshots") });
   }
-}
-
-async function showEntry(index) {
-  const { text, detail } = await read(`v1/commands/${index}`);
-  setText(byId("h-entry"), `Entry ${count(index)}`);
-  setText(byId("entry-text"), text === undefined ? detail : indented(text));
-  byId("entry").showModal();
 }
 
 /** Puts each member of the JSON in a text on a line of its own. JSON.parse would round large numbers. */

@@ -7,8 +7,8 @@ const ROWS = 50;
 const REFRESH_MS = 2000;
 
 /**
- * @typedef {{url: string, headings: (Node | string)[], cellsOf: (item: object) => (Node | string)[], empty: string,
- *   olderUrl?: string, once?: boolean, shown?: (part: object) => void}} View
+ * @typedef {{url: string, headings: (Node | string)[] | ((part: object) => string[]), cellsOf: (item: object) => (Node | string)[],
+ *   empty: string, olderUrl?: string, once?: boolean, hasTokens?: boolean, look?: string, shown?: (part: object) => void}} View
  */
 
 export class PagedList {
@@ -18,7 +18,7 @@ export class PagedList {
     this.note = el("p", { class: "key", role: "status" });
     this.table = el("table");
     this.loads = 0;
-    parent.append(el("div", { class: "list" },
+    parent.append(this.element = el("div", { class: "list" },
       el("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": "The list" }, this.table),
       el("div", { class: "head" }, this.note, el("div", { class: "buttons small" }, this.back, this.next))));
   }
@@ -26,6 +26,7 @@ export class PagedList {
   /** Shows the first part of a {@link View}. */
   open(view) {
     this.view = view;
+    set(this.table, "class", view.look);
     this.#turn(() => this.starts = [0]);
   }
 
@@ -40,9 +41,10 @@ export class PagedList {
   async load() {
     if (!this.view)
       return;
-    const [load, { url, olderUrl, once }, begun] = [++this.loads, this.view, Date.now()];
+    const [load, { url, olderUrl, once, hasTokens }, begun] = [++this.loads, this.view, Date.now()];
     clearTimeout(this.timer);
-    const address = (base) => `${base}${base.includes("?") ? "&" : "?"}from=${this.starts.at(-1)}&count=${ROWS}&timeout=2s`;
+    const start = !hasTokens ? `from=${this.starts.at(-1)}&` : this.starts.length > 1 ? `after=${this.starts.at(-1)}&` : "";
+    const address = (base) => `${base}${base.includes("?") ? "&" : "?"}${start}count=${ROWS}&timeout=2s`;
     let part = await read(address(url));
     // Behind a load balancer, a process of an earlier version can refuse a new parameter.
     if (part.status === 400 && olderUrl)
@@ -72,18 +74,21 @@ export class PagedList {
     this.load();
   }
 
-  #show({ items, next, total, note, detail, isStale }) {
-    const { headings, cellsOf, empty } = this.view;
+  #show(part) {
+    const { items, next, total, note, detail, isStale } = part;
+    const { cellsOf, empty, hasTokens } = this.view;
     this.following = next;
     this.back.disabled = this.starts.length < 2;
     this.next.disabled = !next;
     const first = Number(this.starts.at(-1));
     const range = !items ? detail : items.length === 0 ? empty
-      : total ? `${count(first + 1)} to ${count(first + items.length)} of ${count(total)}.` : "";
+      : total ? `${count(first + 1)} to ${count(first + items.length)} of ${count(total)}.`
+        : hasTokens && (next || this.starts.length > 1) ? `Page ${count(this.starts.length)}.` : "";
     setText(this.note, [range, note, items && isStale && "No leader confirms this, so it may be old."].filter(Boolean).join(" "));
     set(this.note, "class", items ? "key" : "key bad");
     if (!(items?.length > 0))
       return this.table.replaceChildren();
+    const headings = Array.isArray(this.view.headings) ? this.view.headings : this.view.headings(part);
     if (!this.table.tHead)
       this.table.append(el("thead", {}, el("tr", {}, ...headings.map((text) => el("th", { scope: "col" }, text)))), el("tbody"));
     const labels = headings.map((heading) => typeof heading === "string" ? heading : "");

@@ -40,7 +40,7 @@ internal sealed class ContentsApi
         ("DELETE", "/v1/failures", AdminRequestsApi.Dismiss),
         ("GET", "/v1/clock", AdminRequestsApi.Clock),
         ("POST", "/v1/clock/reset", AdminRequestsApi.ResetClock),
-        ("GET", "/v1/tables", TablesApi.List),
+        ("GET", "/v1/tables/{name}/rows", TablesApi.Rows),
         ("DELETE", "/v1/indexes/{name}", (site, context) =>
             TablesApi.ChangeIndex(site, context, TableRequestKind.DropIndex)),
         ("POST", "/v1/indexes/{name}/rebuild", (site, context) =>
@@ -51,8 +51,9 @@ internal sealed class ContentsApi
     ];
 
     /// <summary>Reads the parameters of a list. Returns null after an answer with the error.</summary>
-    public static async Task<ListRequest?> Read(HttpContext context, string other = "") =>
-        await GroupSite.Reader.Timeout(context, "from", "count", "consistency", "maxStaleness", other) is { } timeout
+    public static async Task<ListRequest?> Read(HttpContext context, params string[] others) =>
+        await GroupSite.Reader.Timeout(context, ["from", "count", "consistency", "maxStaleness", .. others])
+            is { } timeout
         && await RequestReader.Number(context, "from", 0, 0, long.MaxValue) is { } from
         && await RequestReader.Number(context, "count", DefaultCount, 1, MaxCount) is { } count
         && await RequestReader.Freshness(context) is { } freshness
@@ -78,9 +79,10 @@ internal sealed class ContentsApi
     }
 
     /// <summary>Waits until this node is as fresh as the request asks. Returns null after an error.</summary>
-    public static async Task<ListRequest?> Begin(GroupSite site, HttpContext context, string kind, string other = "")
+    public static async Task<ListRequest?> Begin(
+        GroupSite site, HttpContext context, string kind, params string[] others)
     {
-        if (await Read(context, other) is not { } asked)
+        if (await Read(context, others) is not { } asked)
             return null;
         if (await site.Node.CatchUp(asked.Freshness, asked.Timeout, context.RequestAborted) is { } behind)
             await Problems.NoAnswer(

@@ -54,6 +54,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             AddForGroup(routes, prefix, "POST", VersionApi.ActivationPath, onlyLooks: false, versions.Activate);
         }
 
+        AddForGroup(routes, Group, "GET", "/v1/tables", onlyLooks: true, OnlyWithReplica(TablesApi.List));
         foreach (var (method, path, serve) in _contents.Routes)
             AddForGroup(routes, Group, method, path, onlyLooks: false, OnlyWithReplica(serve));
         Add(routes, "GET", "/v1/sets", onlyLooks: true, (context, _) => _groups.All().Any()
@@ -80,6 +81,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
             Group = site.Group.Name,
             Kind = GroupSite.KindOf(site.Group),
             IsAdmin = site.IsAdmin,
+            HasTables = site.Group.Link.Tables is null ? null : true,
         },
         AdminJson.Bodies.DashboardBody);
 

@@ -11,14 +11,21 @@ internal static class TablesApi
     {
         if (await Begin(site, context) is not var (_, tables))
             return;
-        try
-        {
-            await context.Response.WriteAsJsonAsync(new TablesBody(tables.Summarize()), MachineJson.Bodies.TablesBody);
-        }
-        catch (Exception broken) when (broken is IOException or InvalidDataException && !context.Response.HasStarted)
-        {
-            await Problems.NoAnswer(context, broken.Message);
-        }
+        await Answer(context, () => context.Response.WriteAsJsonAsync(
+            new TablesBody([.. tables.Summarize().Select(table => site.IsAdmin ? table : WithoutRows(table))]),
+            MachineJson.Bodies.TablesBody));
+    }
+
+    public static async Task Rows(GroupSite site, HttpContext context)
+    {
+        if (await Begin(site, context, "key", "after") is not var (asked, tables))
+            return;
+        var (name, target) = ((string)context.Request.RouteValues["name"]!, RequestReader.Target(context));
+        await Answer(context, () => asked.From > 0
+            ? Problems.BadRequest(context, "Rows have no numbers. Pass the value next of a page as after.")
+            : tables.Browse(new(name, target["key"], target["after"], asked.Count)) is { } page
+                ? context.Response.WriteAsJsonAsync(page, MachineJson.Bodies.RowsPage)
+                : Problems.NotFound(context, $"The group {site.Group.Name} has no table '{name}'."));
     }
 
     public static async Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind)
@@ -30,10 +37,34 @@ internal static class TablesApi
                 new IndexChangedBody(done.Index), MachineJson.Bodies.IndexChangedBody);
     }
 
-    /// <summary>Returns null after an answer with the error.</summary>
-    private static async Task<(ListRequest Asked, ITables Tables)?> Begin(GroupSite site, HttpContext context)
+    /// <summary>The problems of an index or a fill quote rows.</summary>
+    private static TableSummary WithoutRows(TableSummary table) => table with
     {
-        if (await ContentsApi.Begin(site, context, "machine") is not { } asked)
+        Indexes = [.. table.Indexes.Select(index => index with { Problems = [] })],
+        Work = [.. table.Work.Select(work => work with { Problems = [] })],
+    };
+
+    private static async Task Answer(HttpContext context, Func<Task> read)
+    {
+        try
+        {
+            await read();
+        }
+        catch (FormatException wrong)
+        {
+            await Problems.BadRequest(context, wrong.Message);
+        }
+        catch (Exception broken) when (broken is IOException or InvalidDataException && !context.Response.HasStarted)
+        {
+            await Problems.NoAnswer(context, broken.Message);
+        }
+    }
+
+    /// <summary>Returns null after an answer with the error.</summary>
+    private static async Task<(ListRequest Asked, ITables Tables)?> Begin(
+        GroupSite site, HttpContext context, params string[] parameters)
+    {
+        if (await ContentsApi.Begin(site, context, "machine", parameters) is not { } asked)
             return null;
         if (site.Group.Link.Tables is { } tables)
             return (asked, tables);

@@ -49,9 +49,9 @@ internal sealed class MachinePublisher(
                 + "give a changed command a new Version", done.Index, setup.Group, how);
         if (node.Tables is not null)
             link.Changes.Missed();              // the log has no commands for subscribers
-        if (Machine.Last.Command is null)
+        if (Machine.Last is { Command: null, Rows: null })
             return;
-        if (link.Changes.Reader is not null)
+        if (link.Changes.Reader is not null && Machine.Last.Command is not null)
             link.Changes.Applied(Machine.Last.CommandBytes, done with { Result = Machine.Last.ReplyBytes });
         link.States.Publish(done.Index, Machine.Last, follows: _restores == node.Applier.Hashes.Restores, _viewFor);
         _restores = node.Applier.Hashes.Restores;

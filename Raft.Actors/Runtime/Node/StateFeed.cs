@@ -10,7 +10,7 @@ namespace Raft.Actors.Node;
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
 internal sealed class StateFeed(TimeProvider time)
 {
-    /// <summary>The most changes that wait for one reader.</summary>
+    /// <summary>The most states that wait for one reader. Only their bytes limit the changed rows of tables.</summary>
     public const int MaxChanges = 8192;
 
     private const long MaxBytes = 64L << 20;
@@ -192,7 +192,8 @@ internal sealed class StateFeed(TimeProvider time)
             var isOverBudget = step is not null && _allocatedBytes >= feed.Budget.MostBytes();
             if (isOverBudget)
                 feed.HasExceededBudget = true;
-            if (step is null || _needsState || isOverBudget || _waiting.Count >= MaxChanges || _bytes >= MaxBytes)
+            var isFull = _bytes >= MaxBytes || (_waiting.Count >= MaxChanges && step?.Rows is null);
+            if (step is null || _needsState || isOverBudget || isFull)
             {
                 _waiting.Clear();
                 (_needsState, _bytes) = (true, 0);
@@ -200,12 +201,16 @@ internal sealed class StateFeed(TimeProvider time)
                 return;
             }
 
+            // Changed rows know their size. Old versions of the timers and effects must not stay with them.
+            if (step.Rows is { } rows)
+                step = new(step.State, PendingWork.Empty) { Rows = rows, Reply = rows };
             _waiting.Enqueue((index, step));
             _bytes += SizeOf(step);
             _allocatedBytes += step.AllocatedBytes;
         }
 
-        private static long SizeOf(MachineStep step) => step.CommandBytes.Length + step.ReplyBytes.Length;
+        private static long SizeOf(MachineStep step) =>
+            step.Rows?.Bytes ?? step.CommandBytes.Length + step.ReplyBytes.Length;
 
         private async Task TakeNap()
         {

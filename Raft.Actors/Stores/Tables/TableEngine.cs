@@ -97,6 +97,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> payload)
     {
         var (result, store) = (TableResult.Read(payload, _applied.Position), Disk.Rows);
+        var (next, changed) = (_applied.After(result.Rows, context.Index), default(AppliedRows));
         lock (store.Gate)
         {
             // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
@@ -107,11 +108,13 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
                     store.Put(row, old);
                 else if (old is not null)
                     store.Remove(old);
+                if (row.Table.Number == TableHead.Data.Number && (row.IsDeleted ? old : row) is { } shown)
+                    (changed ??= new(next.Binding, _release.Format)).Add(shown, row.IsDeleted);
             }
 
             store.Head.Position = context.Index;
             EffectId? ordered = result.Cause.Operator is null ? null : result.Cause.Effect;
-            Show(_applied.After(result.Rows, context.Index), ordered);
+            Show(next, ordered, changed);
         }
 
         _unapplied.Applied(context);
@@ -142,6 +145,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
             : null;
 
     public IReadOnlyList<TableSummary> Summarize() => Read(TableReports.Summarize);
+
+    public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
     public bool HasChore(long clockMs)
     {
@@ -184,11 +189,11 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         return read(new TableTransaction(rows, state) { IsInBackground = true });
     });
 
-    private void Show(TableState next, EffectId? ordered)
+    private void Show(TableState next, EffectId? ordered, AppliedRows? changed = null)
     {
         if (next.Binding != _applied.Binding)
             IsDeclared = next.Binding.Fit == TableFit.Fits;
         _applied = next;
-        _core.Adopt(new MachineStep(_core.Initial.State, next.Work) { Ordered = ordered });
+        _core.Adopt(new MachineStep(_core.Initial.State, next.Work) { Ordered = ordered, Rows = changed });
     }
 }

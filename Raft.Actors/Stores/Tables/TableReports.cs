@@ -34,7 +34,10 @@ internal static class TableReports
                    ? Show(index.Name, "building", build)
                    : new(index.Name, "ready", null, []))
            let work = tables.Jobs.Where(job => job.Id == table.Id).Select(job => Show($"{job}", "running", job))
-           select new TableSummary(table.Name, size.Rows, size.Bytes, [.. indexes], [.. work]),
+           let shape = tables.Catalog.Root.Find(table.Name)!
+           select new TableSummary(
+               table.Name, size.Rows, size.Bytes, [.. indexes], [.. work], TableBrowser.TypeOf(shape.Parts[0]),
+               [.. TableBrowser.ColumnsOf(shape)]),
     ];
 
     private static TableWork Show(string name, string state, TableJob job) =>

@@ -12,6 +12,9 @@ internal sealed record MachineStep(object State, PendingWork PendingWork)
 
     public ReadOnlyMemory<byte> ReplyBytes { get; init; }
 
+    /// <summary>For tables: the rows that the entry has changed, or null. A feed gets them as the reply.</summary>
+    public IChangedRows? Rows { get; init; }
+
     /// <summary>What its command has allocated on this node: see <see cref="StepBudget"/>.</summary>
     public long AllocatedBytes { get; init; }
 

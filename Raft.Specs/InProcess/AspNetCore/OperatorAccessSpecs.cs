@@ -19,7 +19,7 @@ public sealed class OperatorAccessSpecs
     private static readonly string[] ForViewers =
     [
         "GET /", "GET /dashboard/{file}", "GET /v1/groups", "GET /v1/status", $"GET {Group}",
-        $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events", $"GET {Group}/v1/activity",
+        $"GET {Group}/v1/dashboard", $"GET {Group}/v1/events", $"GET {Group}/v1/activity", $"GET {Group}/v1/tables",
         "GET /v1/sets", "GET /sets/{set}/v1/status", "GET /sets/{set}/v1/placement",
         .. ((string[])["status", "members", "hash", "version"]).SelectMany(
             path => (string[])[$"GET {Group}/v1/{path}", $"GET {Member}/v1/{path}"]),

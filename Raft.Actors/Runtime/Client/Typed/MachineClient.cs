@@ -49,7 +49,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     protected virtual Type Machine => typeof(RaftMachine);
 
     public static InvalidOperationException NoFeed() =>
-        new("Only the client of a node in this process has a change feed. Run a node here, for example a learner");
+        new("Only the client of a node in this process has a change feed. Run a node here, for example a learner. In a "
+            + "set, each shard has its own feed");
 
     public async Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
         await TrySend(command, _timeout, cancel).ConfigureAwait(false) switch
@@ -68,24 +69,36 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             ? calls.Execute<TReply>(route.For, command, command.GetType(), limit, cancel)
             : CheckAndSend(command!, limit, cancel);
 
-    public async Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel)
+    public Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel) =>
+        ReadFrom(null, query, cancel);
+
+    /// <summary>Asks one of the <see cref="Groups"/>, or with null the one that has the query's key.</summary>
+    public async Task<TReply> ReadFrom<TReply>(RaftClient? shard, IRaftQuery<TReply> query, CancellationToken cancel)
     {
-        var answer = await TryRead(query, ReadConsistency.Linearizable, null, cancel).ConfigureAwait(false);
+        var answer = await TryRead(shard, query, new(default, ReadConsistency.Linearizable), _timeout, cancel)
+            .ConfigureAwait(false);
         if (answer.HasInvalidPageToken)
             throw new InvalidPageTokenException();
-        return answer.IsAnswered ? answer.Value! : throw new RaftRequestException(answer.Outcome);
+        return answer.IsAnswered ? answer.Value! : throw new RaftRequestException(
+            shard is not null && answer.Outcome is ReadAnswer.Unavailable silent
+                ? silent with { Reason = $"{shard.Group}: {silent.Reason}" }
+                : answer.Outcome);
     }
 
     public Task<TypedReadAnswer<TReply>> TryRead<TReply>(
         IRaftQuery<TReply> query, ReadConsistency consistency, long? minIndex, CancellationToken cancel) =>
         TryRead(query, new ClientRead(default, consistency) { MinIndex = minIndex }, _timeout, cancel);
 
-    public async Task<TypedReadAnswer<TReply>> TryRead<TReply>(
-        IRaftQuery<TReply> query, ClientRead options, TimeSpan limit, CancellationToken cancel)
+    public Task<TypedReadAnswer<TReply>> TryRead<TReply>(
+        IRaftQuery<TReply> query, ClientRead options, TimeSpan limit, CancellationToken cancel) =>
+        TryRead(null, query, options, limit, cancel);
+
+    private async Task<TypedReadAnswer<TReply>> TryRead<TReply>(
+        RaftClient? shard, IRaftQuery<TReply> query, ClientRead options, TimeSpan limit, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(query);
         var (route, calls) = await Connect(cancel).ConfigureAwait(false);
-        var client = route.For(query);
+        var client = shard ?? route.For(query);
         return LacksName(query) is { } problem
             ? new(new ReadAnswer.Unavailable(problem), default)
             : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
