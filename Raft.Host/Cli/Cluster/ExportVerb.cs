@@ -13,6 +13,8 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft export [BACKUP] --output FILE</c>.</summary>
 internal sealed class ExportVerb : ClientVerb
 {
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(15);
+
     private readonly Argument<string?> _backup = new("BACKUP")
     {
         Description = "A file that raft backup wrote. Without it, the tables come from --nodes",
@@ -137,7 +139,10 @@ internal sealed class ExportVerb : ClientVerb
         var (client, query) = (new BackupClient(cluster, TimeoutOf(line)), _consistency.Query(line));
         if (Set is not { } set)
         {
-            var answer = await client.Save(query, Into(export, record => Misfit(record, EmbeddedName)), cancel);
+            var answer = await Receive(
+                line, export, record => Misfit(record, EmbeddedName), into => client.Save(query, into, cancel));
+            if (answer is { Ok: true, From.Status: { OtherHistories: not null } torn })
+                WriteError(line, $"the export may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
             return answer.Ok ? null : answer;
         }
 
@@ -145,8 +150,9 @@ internal sealed class ExportVerb : ClientVerb
         foreach (var shard in set.Shards)
         {
             progress.Report(shard.Index);
-            var answer = await client.SaveShard(
-                set.PathsOf(shard.Group), query, Into(export, record => SetBackup.Misfit(record, shard)), cancel);
+            var answer = await Receive(
+                line, export, record => SetBackup.Misfit(record, shard),
+                into => client.SaveShard(set.PathsOf(shard.Group), query, into, cancel));
             var detail = $"nothing was exported, because {shard.Group} is missing: {answer.Problem.Detail}";
             if (!answer.Ok)
                 return answer with { Problem = answer.Problem with { Detail = detail } };
@@ -156,15 +162,23 @@ internal sealed class ExportVerb : ClientVerb
     }
 
     /// <summary>Inserted rows cannot be taken back, so a broken transfer ends the export.</summary>
-    private static BackupClient.Receiver Into(TableExport export, Func<LedgerSnapshot, string?> misfit) => read =>
+    private static async Task<HttpAnswer> Receive(
+        ParseResult line, TableExport export, Func<LedgerSnapshot, string?> misfit,
+        Func<BackupClient.Receiver, Task<HttpAnswer>> download)
     {
-        using var backup = new BackupStream(
-            buffer => read(buffer).GetAwaiter().GetResult()
-                ?? throw new IOException("the server did not send the whole backup. Try again"),
-            long.MaxValue);
-        export.Add(backup, misfit);
-        return Task.FromResult(true);
-    };
+        await using var waiting = new Timer(
+            _ => WriteError(line, "waiting for the server to take its backup"), null, LongestSilence, LongestSilence);
+        return await download(read =>
+        {
+            waiting.Change(Timeout.Infinite, Timeout.Infinite);
+            using var backup = new BackupStream(
+                buffer => read(buffer).GetAwaiter().GetResult()
+                    ?? throw new IOException("the server did not send the whole backup. Try again"),
+                long.MaxValue);
+            export.Add(backup, misfit);
+            return Task.FromResult(true);
+        });
+    }
 
     private void Print(ParseResult line, ExportBody body)
     {

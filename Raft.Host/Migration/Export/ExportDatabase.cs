@@ -44,8 +44,8 @@ internal sealed class ExportDatabase : IDisposable
     /// <summary>Prepares an <c>INSERT</c> with a parameter for each column.</summary>
     public sqlite3_stmt PrepareInsert(string table, int columns)
     {
-        var values = string.Join(", ", Enumerable.Repeat('?', columns));
-        Check(raw.sqlite3_prepare_v2(_handle, $"INSERT INTO {SqlNames.Quote(table)} VALUES ({values})", out var insert));
+        var sql = $"INSERT INTO {SqlNames.Quote(table)} VALUES ({string.Join(", ", Enumerable.Repeat('?', columns))})";
+        Check(raw.sqlite3_prepare_v2(_handle, sql, out var insert));
         return insert;
     }
 

@@ -24,7 +24,8 @@ internal sealed class RowInserter : IDisposable
     private readonly sqlite3_stmt _insert;
     private readonly HashSet<string> _planned = [];
 
-    public RowInserter(ExportDatabase database, ExportedTable target, TableCatalog catalog, StoredTable table, int shard)
+    public RowInserter(
+        ExportDatabase database, ExportedTable target, TableCatalog catalog, StoredTable table, int shard)
     {
         var shape = catalog.Root.Find(table.Name)!;
         var (key, row) = (shape.Parts[0], shape.Parts[1]);

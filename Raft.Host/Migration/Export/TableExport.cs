@@ -50,9 +50,6 @@ internal sealed class TableExport : IDisposable
         }
     }
 
-    public static UsageException NoTables(string what) =>
-        new($"only tables can be exported, and {what} has none: it is no RaftTableMachine. raft backup saves any group");
-
     /// <summary>Adds the rows of a backup.</summary>
     /// <param name="backup">The backup, from its first byte.</param>
     /// <param name="misfit">Says why a backup is not the one that was asked for, or returns null.</param>
@@ -62,7 +59,8 @@ internal sealed class TableExport : IDisposable
         var record = backup.ReadRecord();
         var (group, header, origin) = (Backup.GroupOf(record), record.Snapshot, BackupOrigin.Of(record));
         if (header.Configuration.Level < FeatureLevel.Tables)
-            throw NoTables(group ?? "the group of this backup");
+            throw new UsageException(
+                $"only tables can be exported, and {group ?? "this backup"} has no tables of a RaftTableMachine");
         if (misfit(record) is { } why)
             throw new InvalidDataException(why);
         var number = record.Shards > 0 && ShardPlace.Of(group ?? "") is { } place ? place.Index + 1 : _shards.Count + 1;
