@@ -82,8 +82,8 @@ public sealed class PlacedTablesSpecs
         await Wait.Until("no shard moves", () => !set.SetOf(0).Latest!.View.Shards.Any(shard => shard.IsMoving));
         await Wait.For(
             "the host names the property",
-            () => Task.FromResult(
-                HostHealth.Of(HealthProbe.Serving, [.. set.ShardsOf(3).Groups.Select(one => one.Facts(true))])),
+            () => Task.FromResult(HostHealth.Of(
+                HealthProbe.Serving, [.. RaftGroups.Get(set.SystemOf(3)).All.Select(one => one.Facts(asShard: true))])),
             verdict => verdict.Status == HealthLevel.Unhealthy && verdict.Description!.Contains("parcels.Weight"));
     }
 

@@ -163,6 +163,7 @@ public sealed class StoreDiskSpecs : IDisposable
     {
         for (var key = 0; key < 10_000; key++)
             Put($"{key}", 500);
+        Commit();
         Apply(new KeyValueCommand.Put("marked", Mark.ToArray()));
         Commit();
         _machine.Dispose();
