@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Remote;
 using Raft.Actors;
 using Raft.Actors.Node;
@@ -37,17 +38,23 @@ public sealed class PeerMessageSpecs
         var (node, quarantines) = (from.Resolve(to, "/user/node"), await to.Listen<QuarantinedEvent>());
         Bundles.Of(from.System).Send("g", node, Batch(1, 10), sender);
         await arrived.Next("for the first message");
-        var (refusals, refused) = (await from.Listen<DisassociatedEvent>(), 0);
-
+        var ends = await from.Listen<DisassociatedEvent>();
         ((RemoteActorRefProvider)to.Provider).Quarantine(from.Address, AddressUidExtension.Uid(from.System));
         await quarantines.Next("for the quarantine");
-        await refusals.Next("for the end of the connection");
-        await Wait.Until("several new connections are refused", () =>
+        await ends.Next("for the end of the connection");
+
+        // This actor refuses the next connection. On a busy system, frames arrive before it has done so.
+        var gate = (IInternalActorRef)to.Provider.ResolveActorRef("/system/endpointManager");
+        var connections = await from.Listen<AssociatedEvent>();
+        gate.Suspend();
+        await Wait.Until("it has connected again", () =>
         {
-            for (var copy = 0; copy < 20; copy++)
-                Bundles.Of(from.System).Send("g", node, Batch(2, 10), sender);
-            return (refused += refusals.SoFar().Count) >= 10;
-        }, () => $"{refused}", Timeouts.MaxWait);
+            Bundles.Of(from.System).Send("g", node, Batch(2, 10), sender);
+            return connections.SoFar().Count > 0;
+        }, limit: Timeouts.MaxWait);
+        await from.System.Terminate();          // flushes its messages
+        gate.Resume();
+        await gate.Ask<ActorIdentity>(new Identify(null), Timeouts.MaxWait);
 
         Assert.Empty(arrived.SoFar());
     }
