@@ -78,5 +78,8 @@ public sealed class RaftRequestException(ClientAnswer outcome) : Exception($"The
     public ClientAnswer Outcome => outcome;
 
     /// <summary>Whether the command may be applied, now or later. If not, it is safe to send it again.</summary>
-    public bool MayBeApplied => outcome is CommandAnswer.Unknown or CommandAnswer.NoSession or CommandAnswer.Forgotten;
+    public bool MayBeApplied => MayApply(outcome);
+
+    internal static bool MayApply(ClientAnswer outcome) =>
+        outcome is CommandAnswer.Unknown or CommandAnswer.NoSession or CommandAnswer.Forgotten;
 }

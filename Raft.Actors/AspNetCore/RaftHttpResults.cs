@@ -1,0 +1,62 @@
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Microsoft.AspNetCore.Http;
+
+/// <summary>
+/// Turns the outcome of a command or a query into an HTTP response whose status tells the caller whether to retry. An
+/// error is a problem details object with the reason in <c>detail</c>.
+/// </summary>
+public static class RaftHttpResults
+{
+    /// <summary>Responds to a command: <c>client.TrySend(command).ToHttpResult()</c>.</summary>
+    /// <param name="sending">The result of <c>TrySend</c>.</param>
+    /// <param name="onReply">
+    /// Creates the response to a committed command. By default that is 200 with the reply as JSON, or 204 if the
+    /// command has no reply or the reply is null.
+    /// </param>
+    /// <returns>
+    /// That response; or 409 if the handler threw, 400 if the command is invalid, 503 if it was not applied and can be
+    /// sent again, and 504 if it may have been applied.
+    /// </returns>
+    public static async Task<IResult> ToHttpResult<TReply>(
+        this Task<TypedAnswer<TReply>> sending, Func<TReply, IResult>? onReply = null)
+    {
+        ArgumentNullException.ThrowIfNull(sending);
+        var (outcome, reply) = await sending.ConfigureAwait(false);
+        return outcome switch
+        {
+            CommandAnswer.Committed when onReply is not null => onReply(reply!),
+            CommandAnswer.Committed => reply is null or RaftDone ? Results.NoContent() : Results.Ok(reply),
+            CommandAnswer.Failed failed => Problem(Status409Conflict, failed.Reason),
+            CommandAnswer.Refused refused => Problem(Status400BadRequest, refused.Reason),
+            _ when RaftRequestException.MayApply(outcome) => Problem(Status504GatewayTimeout, $"{outcome}"),
+            _ => Problem(Status503ServiceUnavailable, $"{outcome}"),
+        };
+    }
+
+    /// <summary>Responds to a query: <c>client.TryRead(query).ToHttpResult()</c>.</summary>
+    /// <param name="reading">The result of <c>TryRead</c>.</param>
+    /// <param name="onReply">
+    /// Creates the response from the reply, even if that is null. By default it is 200 with the reply as JSON, or 404
+    /// if the reply is null.
+    /// </param>
+    /// <returns>That response; or 400 for an invalid page token, and 503 if the group could not answer.</returns>
+    public static async Task<IResult> ToHttpResult<TReply>(
+        this Task<TypedReadAnswer<TReply>> reading, Func<TReply, IResult>? onReply = null)
+    {
+        ArgumentNullException.ThrowIfNull(reading);
+        var answer = await reading.ConfigureAwait(false);
+        return answer switch
+        {
+            { HasInvalidPageToken: true } => Problem(Status400BadRequest, InvalidPageTokenException.Reason),
+            { IsAnswered: false } => Problem(Status503ServiceUnavailable, $"{answer.Outcome}"),
+            _ when onReply is not null => onReply(answer.Value!),
+            _ => answer.Value is null ? Results.NotFound() : Results.Ok(answer.Value),
+        };
+    }
+
+    private static IResult Problem(int status, string reason) => Results.Problem(reason, statusCode: status);
+}
