@@ -1,4 +1,4 @@
-// Runs three nodes of the service on this machine: dotnet cluster.cs [FOLDER OF THE SERVICE]
+// Runs three nodes of the service on this computer: dotnet cluster.cs [FOLDER OF THE SERVICE]
 // The nodes are the profiles node-1 to node-3 in the service's Properties/launchSettings.json. You can start any
 // others.
 #:property PublishAot=false
@@ -46,9 +46,9 @@ var earlier = nodes.Keys.Where(node => Directory.Exists(
     $"{folder}/{nodes[node]["environmentVariables"]!["raft__dataFolder"]}")).ToList();
 foreach (var node in nodes.Keys.Take(3).Union(earlier))
     Start(node);
-// Only a laptop may take missing folders for a new cluster. In production, a person gives this order.
+// Only a laptop may take missing folders for a new cluster. In production, a person runs raft bootstrap.
 if (earlier.Count == 0 && Laptop() is var laptop && $"{laptop?["raft"]?["founders"] ?? "none"}" == "none")
-    _ = Found($"{laptop?["operatorToken"]}");
+    _ = Bootstrap($"{laptop?["operatorToken"]}");
 Console.WriteLine($"The dashboard is at /raft/ of each node, and its token is in appsettings.Laptop.json. {Usage}");
 _ = ReportLeaders();
 _ = Task.Run(async () =>
@@ -87,8 +87,8 @@ JsonNode? Laptop() => File.Exists($"{folder}/appsettings.Laptop.json")
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true })
     : null;
 
-// What raft bootstrap does. The order is refused until all three nodes run.
-async Task Found(string token)
+// What raft bootstrap does. The request is refused until all three nodes run.
+async Task Bootstrap(string token)
 {
     using var patient = new HttpClient { DefaultRequestHeaders = { { "Authorization", $"Bearer {token}" } } };
     var refusal = "";
@@ -100,7 +100,7 @@ async Task Found(string token)
             using var response = await patient.PostAsync($"{UrlOf(nodes.Keys.First())}/raft/v1/bootstrap", null);
             if (response.IsSuccessStatusCode)
             {
-                Console.WriteLine("The cluster is founded.");
+                Console.WriteLine("The cluster is bootstrapped.");
                 return;
             }
 
@@ -112,7 +112,7 @@ async Task Found(string token)
         }
     }
 
-    Console.WriteLine($"The cluster is not founded, so run raft bootstrap yourself: {refusal}");
+    Console.WriteLine($"The cluster is not bootstrapped, so run raft bootstrap yourself: {refusal}");
 }
 
 void Start(string node)

@@ -13,8 +13,8 @@
 #      cd -
 # 3. Choose a storage class for the claim accounts-backups below, and start the pods.
 #      kubectl apply --filename kubernetes.yaml
-# 4. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
-#    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
+# 4. Bootstrap the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put
+#    this step into a Job or a hook: it would create an empty cluster whenever the volumes are lost.
 #      kubectl port-forward pod/accounts-1 8080
 #      raft bootstrap --nodes http://localhost:8080/raft --token-file ~/accounts-secrets/admin.token
 #
@@ -71,7 +71,7 @@ metadata:
   name: accounts-backups
 spec:
   # Whichever node leads writes the backups, so all share this volume. Add the storageClassName of a shared file system,
-  # such as NFS, in which the user 1654 can write. On a single machine, as with kind, write ReadWriteOnce instead.
+  # such as NFS, in which the user 1654 can write. On a single server, as with kind, write ReadWriteOnce instead.
   accessModes: [ReadWriteMany]
   # Room for the 24 backups that are kept, the next one, and the copy that restore.yaml makes.
   resources: { requests: { storage: 60Gi } }

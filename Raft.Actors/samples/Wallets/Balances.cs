@@ -8,22 +8,24 @@ public interface IOfWallet
     string Wallet { get; }
 }
 
-[RaftType("top-up")] public sealed record TopUp(string Wallet, int Amount) : IRaftCommand<long>, IOfWallet;
+[RaftType("top-up")]
+public sealed record TopUp([RaftOnce] string? Id, string Wallet, int Amount) : IRaftCommand<long>, IOfWallet;
+
 [RaftType("balance-of")] public sealed record BalanceOf(string Wallet) : IRaftQuery<long>, IOfWallet;
 
 /// <summary>The wallets of one shard.</summary>
-public sealed class Balances : RaftMachine<RaftMap<string, long>>
+public sealed class Balances : RaftTableMachine
 {
-    public Balances() : base([])
+    public Balances()
     {
+        var balances = Table<string, long>("balances");
+
         Command((TopUp topUp) =>
         {
-            State = State.SetItem(topUp.Wallet, State.GetValueOrDefault(topUp.Wallet) + topUp.Amount);
-            return State[topUp.Wallet];
+            var balance = balances.GetValueOrDefault(topUp.Wallet) + topUp.Amount;
+            balances.Set(topUp.Wallet, balance);
+            return balance;
         });
-        Query((BalanceOf query) => State.GetValueOrDefault(query.Wallet));
+        Query((BalanceOf query) => balances.GetValueOrDefault(query.Wallet));
     }
-
-    /// <summary>Placement gives a shard only to a host that has room for this.</summary>
-    protected override long? EstimatedBytes => State.Count * 200L;
 }

@@ -14,6 +14,7 @@ const int Shards = 12;
 var builder = WebApplication.CreateBuilder(args);
 var (configuration, raft) = (builder.Configuration, builder.Configuration.GetSection("raft"));
 var (host, port) = (configuration["host"], configuration.GetValue<int>("port"));
+var scheme = string.IsNullOrEmpty(raft["peers:tls:certificate"]) ? "akka.tcp" : "akka.ssl.tcp";
 CoordinatedShutdown? shutdown = null;
 builder.Services.AddAkka("wallets", akka => akka
     .ConfigureLoggers(logs => logs.ClearLoggers().AddLoggerFactory())
@@ -21,7 +22,7 @@ builder.Services.AddAkka("wallets", akka => akka
     .WithRaftRemoting(raft)
     .WithClustering(new ClusterOptions
     {
-        SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"akka.tcp://wallets@{seed}")],
+        SeedNodes = [.. configuration["seeds"]!.Split(',').Select(seed => $"{scheme}://wallets@{seed}")],
         Roles = ["raft", $"zone-{configuration["zone"]}"],
     })
     .WithRaftShards<Balances>(Set, Shards, raft, request => ((IOfWallet)request).Wallet)
@@ -34,10 +35,10 @@ builder.Services.AddAuthorizationBuilder()
 
 var app = builder.Build();
 app.MapHealth("live", "ready");
-app.MapPost("/wallets/{name:maxlength(64)}", (string name, int amount, IRaftClient<Balances> wallets) =>
-    Answer(() => wallets.Send(new TopUp(name, amount))));
+app.MapPost("/wallets/{name:maxlength(64)}", (string name, int amount, string? id, IRaftClient<Balances> wallets) =>
+    wallets.TrySend(new TopUp(id, name, amount)).ToHttpResult(Balance));
 app.MapGet("/wallets/{name}", (string name, IRaftClient<Balances> wallets) =>
-    Answer(() => wallets.Read(new BalanceOf(name))));
+    wallets.TryRead(new BalanceOf(name)).ToHttpResult(Balance));
 app.MapRaft("/raft").RequireAuthorization("operators");
 app.RunOrExplain();
 // The error tells a supervisor to restart a host that the split-brain resolver has downed.
@@ -47,14 +48,4 @@ if (shutdown?.ShutdownReason is CoordinatedShutdown.ClusterDowningReason)
     Environment.ExitCode = 1;
 }
 
-static async Task<IResult> Answer(Func<Task<long>> request)
-{
-    try
-    {
-        return Results.Ok(new { Balance = await request() });
-    }
-    catch (RaftRequestException none)
-    {
-        return Results.Problem($"{none.Outcome}", statusCode: 503);
-    }
-}
+static IResult Balance(long balance) => Results.Ok(new { balance });

@@ -23,7 +23,7 @@ public sealed class InventorySpecs : TestKit
     }
 
     [Fact]
-    public void A_repeated_command_changes_nothing_also_after_the_shipment()
+    public void A_repeated_command_changes_nothing_and_gets_its_first_reply()
     {
         using var cluster = new RaftTestCluster(Start);
         var delivery = new AddStock("delivery-1", "tea", 5);
@@ -34,7 +34,7 @@ public sealed class InventorySpecs : TestKit
         var replies = commands.Select(command => Send(cluster, command)).ToList();
         cluster.Advance(TimeSpan.FromSeconds(10));
 
-        Assert.Equal([5, 5, 3, 3, 3, 3, 3, 3], replies);
+        Assert.Equal([5, 5, 3, 3, 3, 3, 3, 5], replies);
         Assert.Single(_carrier.Ids.Distinct());
         Assert.Throws<CommandFailedException>(() => Send(cluster, delivery with { Amount = 6 }));
         Assert.Throws<CommandFailedException>(() => Send(cluster, order with { Amount = 1 }));
@@ -54,71 +54,30 @@ public sealed class InventorySpecs : TestKit
     }
 
     [Fact]
-    public void Each_node_hears_that_a_product_is_sold_out()
+    public void An_actor_reserves_the_last_items_and_another_node_lists_the_product_as_sold_out()
     {
         using var cluster = new RaftTestCluster(Start);
-        using var watcher = new StockWatcher(cluster.Nodes[2].Group().Client.For<Inventory>());
-        _ = cluster.Start(() => watcher.Follow(CancellationToken.None));
+        var inventory = cluster.Nodes[2].Group().Client.For<Inventory>();
 
-        Send(cluster, new AddStock("delivery-1", "tea", 1, PackSize: 2));
+        Send(cluster, new AddStock("delivery-1", "tea", 2));
+        Send(cluster, new AddStock("delivery-2", "milk", 2));
         cluster.Nodes[1].Group().Node.Tell(new Reserve("order-1", "tea", 2), TestActor);
         cluster.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(0, ExpectMsg<TypedAnswer<long>>().Value);
-        Assert.Equal(["tea"], watcher.SoldOut);
+        Assert.Equal(["tea"], cluster.Wait(inventory.Read(new ListSoldOut(null))).Items);
     }
 
     [Fact]
     public void All_replicas_agree_after_every_fault() => RaftSimulation.Run(
-        () => new Inventory(_carrier), AnyCommand, _ => new StockOf("tea"),
-        state => Assert.Equal(
-            state.Orders.Values.Sum(order => order.Amount), state.Products.GetValueOrDefault("tea").Reserved),
-        seeds: 10);
+        () => new Inventory(_carrier), AnyCommand, _ => new StockOf("tea"), invariant: new IsBalanced(), seeds: 10);
 
-#if (!FirstVersion)
-    [Fact]
-    public void A_cluster_of_version_1_can_be_upgraded() => RaftSimulation.Upgrade(
-        () => new Version1.Inventory(_carrier), random => new Version1.AddStock(AnyId(random), "tea", random.Next(9)),
-        () => new Version2.Inventory(_carrier), AnyCommandOfVersion2, seeds: 2);
-
-    [Fact]
-    public void Version_3_succeeds_version_2() => RaftSimulation.Upgrade(
-        () => new Version2.Inventory(_carrier), AnyCommandOfVersion2,
-        () => new Inventory(_carrier), AnyCommand, seeds: 2);
-
-    [Fact]
-    public void The_activation_counts_the_reserved_items()
+    private static IAnyRaftCommand AnyCommand(Random random) => random.Next(4) switch
     {
-        using var cluster = new RaftTestCluster(
-            node => node.Start("test", () => new Version2.Inventory(_carrier)));
-        Send(cluster, new Version2.AddStock("delivery-1", "tea", 5));
-        Send(cluster, new Version2.Reserve("order-1", "tea", 2));
-        foreach (var node in cluster.Nodes)
-            cluster.Restart(node, Start);
-        var inventory = cluster.WaitForLeader().Group().Client.For<Inventory>();
-
-        cluster.Wait(inventory.Activate(3));
-
-        Assert.Equal(new Product(Free: 3, Reserved: 2), cluster.Wait(inventory.Read(new StockOf("tea"))));
-        cluster.Advance(TimeSpan.FromSeconds(70));
-        Assert.Equal(new Product(Free: 5, Reserved: 0), cluster.Wait(inventory.Read(new StockOf("tea"))));
-    }
-
-    private static IAnyRaftCommand AnyCommandOfVersion2(Random random) => random.Next(3) switch
-    {
-        0 => new Version2.AddStock(AnyId(random), "tea", random.Next(9), random.Next(1, 3)),
-        1 => new Version2.Reserve($"order-{random.Next(5)}", "tea", random.Next(9)),
-        _ => new Version2.Ship($"order-{random.Next(5)}"),
-    };
-
-#endif
-    private static IAnyRaftCommand AnyCommand(Random random) => random.Next(5) switch
-    {
-        0 => new AddStock(AnyId(random), "tea", random.Next(9), random.Next(1, 3)),
-        1 => new Reserve($"order-{random.Next(5)}", "tea", random.Next(9)),
-        2 => new Ship($"order-{random.Next(5)}"),
-        3 => new Forget($"shipment/order-{random.Next(5)}"),
-        _ => new Expire($"order-{random.Next(5)}"),
+        0 => new AddStock(AnyId(random), "tea", random.Next(9)),
+        1 => new Reserve($"order-{random.Next(20)}", "tea", random.Next(9)),
+        2 => new Ship($"order-{random.Next(20)}"),
+        _ => new Expire($"order-{random.Next(20)}"),
     };
 
     private static string AnyId(Random random) => $"delivery-{random.Next(100)}";

@@ -2,141 +2,103 @@ using Raft.Actors.Machines;
 
 namespace Warehouse;
 
-#if (!FirstVersion)
-// Version 2 has added PackSize. Version 3 has changed the reply of StockOf, and recognizes repeated commands.
-#endif
+// The rows of the two tables.
+public enum Stage { Reserved, Shipped, Expired }
+public sealed record Product([RaftIndex] long Free, long Reserved);
+public sealed record Order(string Sku, int Amount, Stage Stage);
+
+// The commands. A caller can safely repeat one with the same [RaftOnce] value, and gets the first reply again.
 [RaftType("add-stock")]
-public sealed record AddStock(string Delivery, string Sku, int Amount, [Since(2)] int PackSize = 1)
-    : IRaftCommand<long>;
+public sealed record AddStock([RaftOnce] string Delivery, string Sku, int Amount) : IRaftCommand<long>;
 
-[RaftType("reserve")] public sealed record Reserve(string Order, string Sku, int Amount) : IRaftCommand<long>;
-[RaftType("ship")] public sealed record Ship(string Order) : IRaftCommand<long>;
+[RaftType("reserve")]
+public sealed record Reserve([RaftOnce] string Order, string Sku, int Amount) : IRaftCommand<long>;
+
+[RaftType("ship")] public sealed record Ship([RaftOnce] string Order) : IRaftCommand<long>;
 [RaftType("expire")] public sealed record Expire(string Order) : IRaftCommand;
-[RaftType("forget", Version = 3)] public sealed record Forget(string Receipt) : IRaftCommand;
-[RaftType("stock-of", Version = 3)] public sealed record StockOf(string Sku) : IRaftQuery<Product>;
-[RaftType("pick-up")] public sealed record PickUp(string Order) : IRaftEffect;
 
-[RaftType("list-products", Version = 3)]
+// The queries.
+[RaftType("stock-of")] public sealed record StockOf(string Sku) : IRaftQuery<Product>;
+[RaftType("sold-out")] public sealed record ListSoldOut(string? Next) : IRaftQuery<RaftPage<string>>;
+[RaftType("is-balanced")] public sealed record IsBalanced : IRaftQuery<bool>;
+
+[RaftType("list-products")]
 public sealed record ListProducts(string? Next) : IRaftQuery<RaftPage<RaftItem<string, Product>>>;
 
-public sealed record Receipt(string Sku, long Amount);
-public sealed record Reservation(string Sku, int Amount);
-public readonly record struct Product(long Free, long Reserved);
-public sealed record Stock(
-    RaftMap<string, Product> Products, RaftMap<string, Reservation> Orders, RaftMap<string, Receipt> Receipts);
+// An effect is a call to another service, which the leader makes after the commit.
+[RaftType("pick-up")] public sealed record PickUp(string Order) : IRaftEffect;
 
 /// <summary>
-/// The stock of a shop. The reply to a command is the number of free items of the product. A caller that gets no reply
-/// sends its request again, so each delivery and shipment leaves a receipt, by which a repetition is recognized.
+/// The stock of a shop. The reply to a command is the number of free items of the product. Each command is a
+/// transaction: if its handler throws, nothing changes.
 /// </summary>
-public sealed class Inventory : RaftMachine<Stock>
+public sealed class Inventory : RaftTableMachine
 {
-    private const int LongestName = 64, PageSize = 50;
+    private const int PageSize = 50;
 
-    /// <summary>It must be longer than any caller goes on retrying.</summary>
-    private static readonly TimeSpan KeepReceipts = TimeSpan.FromHours(1);
+    private readonly RaftTable<string, Product> _products;
+    private readonly RaftTable<string, Order> _orders;
 
-    public Inventory(ICarrier carrier) : base(new([], [], []))
+    public Inventory(ICarrier carrier)
     {
-#if (!FirstVersion)
-        Succeeds(version: 3, new Version2.Inventory(carrier), Convert)
-            .Convert((Version2.StockOf old) => new StockOf(old.Sku), (Product product) => product.Free)
-            .ActivateAutomatically(after: TimeSpan.FromMinutes(10));
+        _products = Table<string, Product>("products");
+        _orders = Table<string, Order>("orders");
 
-#endif
-        Command((AddStock add) =>
-        {
-            var name = $"delivery/{Name(add.Delivery)}";
-            var receipt = new Receipt(Name(add.Sku), Positive(add.Amount) * Positive(add.PackSize));
-            if (State.Receipts.TryGetValue(name, out var first))
-                return Repeat(first, receipt);
-            Keep(name, receipt);
-            return Add(add.Sku, free: receipt.Amount);
-        });
+        Command((AddStock add) => Add(add.Sku, free: Positive(add.Amount)));
         Command((Reserve reserve) =>
         {
-            var first = State.Orders.TryGetValue(Name(reserve.Order), out var held)
-                ? new Receipt(held.Sku, held.Amount)
-                : State.Receipts.GetValueOrDefault(ShipmentOf(reserve.Order));
-            if (first is not null)
-                return Repeat(first, new(reserve.Sku, reserve.Amount));
-            State = State with { Orders = State.Orders.SetItem(reserve.Order, new(reserve.Sku, reserve.Amount)) };
+            if (_orders.ContainsKey(reserve.Order))
+                throw new CommandFailedException($"the order {reserve.Order} exists already");
+            _orders.Set(reserve.Order, new(reserve.Sku, Positive(reserve.Amount), Stage.Reserved));
             StartTimer(reserve.Order, TimeSpan.FromMinutes(1), new Expire(reserve.Order));
-            var amount = Positive(reserve.Amount);                  // if this throws, nothing has changed
-            return Add(reserve.Sku, free: -amount, reserved: amount);
+            return Add(reserve.Sku, free: -reserve.Amount, reserved: reserve.Amount);
         });
         Command((Ship ship) =>
         {
-            if (State.Receipts.TryGetValue(ShipmentOf(ship.Order), out var first))
-                return State.Products[first.Sku].Free;
-            var shipped = Remove(ship.Order);
-            Keep(ShipmentOf(ship.Order), new(shipped.Sku, shipped.Amount));
+            var order = Close(ship.Order, Stage.Shipped);
             CancelTimer(ship.Order);
             Emit(new PickUp(ship.Order));
-            return Add(shipped.Sku, reserved: -shipped.Amount);
+            return Add(order.Sku, reserved: -order.Amount);
         });
         Command((Expire expire) =>
         {
-            var (sku, amount) = Remove(expire.Order);
-            Add(sku, free: amount, reserved: -amount);
+            var order = Close(expire.Order, Stage.Expired);
+            Add(order.Sku, free: order.Amount, reserved: -order.Amount);
         });
-        Command((Forget forget) => { State = State with { Receipts = State.Receipts.Remove(forget.Receipt) }; });
-        Query((StockOf query) => State.Products.GetValueOrDefault(query.Sku));
-        Query((ListProducts query) => State.Products.Seek().Page(PageSize, query.Next));
+
+        Query((StockOf query) => ProductOf(query.Sku));
+        Query((ListProducts query) => _products.Seek().Page(PageSize, query.Next));
+        Query((ListSoldOut query) =>
+            _products.Seek(product => product.Free).At(0).Page(PageSize, query.Next).Select(item => item.Key));
+        // The specs check this invariant. It reads all rows, so it must not hold up the commands.
+        Query(
+            (IsBalanced _) => _products.Seek().Sum(product => product.Value.Reserved)
+                == _orders.Seek().Sum(order => order.Value.Stage == Stage.Reserved ? order.Value.Amount : 0L),
+            inBackground: true);
+
         Effect((PickUp parcel, RaftEffectRun run) => carrier.Book(run.Id, parcel.Order, run.Cancel));
     }
 
-    // With a size, the leader refuses growth at raft:maxStateSize. An item with two long names takes about 400 bytes.
-    protected override long? EstimatedBytes =>
-        400L * (State.Products.Count + State.Orders.Count + State.Receipts.Count);
+    private static int Positive(int amount) =>
+        amount > 0 ? amount : throw new CommandFailedException("the amount is not positive");
 
-    protected override bool MayGrow(IAnyRaftCommand command) => command is not (Ship or Expire or Forget);
-
-#if (!FirstVersion)
-    // Version 2 had only the free items of a product. The reserved ones follow from its orders.
-    private static Stock Convert(Version2.Stock old)
-    {
-        var reserved = old.Orders.Values.ToLookup(order => order.Sku, order => (long)order.Amount);
-        return new(
-            [.. old.Free.Select(one => KeyValuePair.Create(one.Key, new Product(one.Value, reserved[one.Key].Sum())))],
-            [.. old.Orders.Select(one =>
-                KeyValuePair.Create(one.Key, new Reservation(one.Value.Sku, one.Value.Amount)))],
-            Receipts: []);
-    }
-
-#endif
-    private static long Positive(int number) =>
-        number > 0 ? number : throw new CommandFailedException("a number is not positive");
-
-    // Only the names of receipts have a slash, so their timers cannot replace that of an order.
-    private static string Name(string text) => text is { Length: > 0 and <= LongestName } && !text.Contains('/')
-        ? text
-        : throw new CommandFailedException("a name is empty, is too long, or has a slash");
-
-    private static string ShipmentOf(string order) => $"shipment/{order}";
-
-    private void Keep(string name, Receipt receipt)
-    {
-        State = State with { Receipts = State.Receipts.SetItem(name, receipt) };
-        StartTimer(name, KeepReceipts, new Forget(name));
-    }
-
-    private long Repeat(Receipt first, Receipt again) => first == again
-        ? State.Products[first.Sku].Free
-        : throw new CommandFailedException("this id has been used for another product or amount");
+    private Product ProductOf(string sku) => _products.GetValueOrDefault(sku) ?? new(0, 0);
 
     private long Add(string sku, long free = 0, long reserved = 0)
     {
-        var before = State.Products.GetValueOrDefault(sku);
-        var after = new Product(checked(before.Free + free), checked(before.Reserved + reserved));
-        State = State with { Products = State.Products.SetItem(sku, after) };
-        return after.Free >= 0 ? after.Free : throw new CommandFailedException($"not enough {sku}");
+        var before = ProductOf(sku);
+        var after = before with { Free = checked(before.Free + free), Reserved = checked(before.Reserved + reserved) };
+        if (after.Free < 0)
+            throw new CommandFailedException($"not enough {sku}");
+        _products.Set(sku, after);
+        return after.Free;
     }
 
-    private Reservation Remove(string order)
+    private Order Close(string id, Stage stage)
     {
-        var held = State.Orders.GetValueOrDefault(order) ?? throw new CommandFailedException($"no order {order}");
-        State = State with { Orders = State.Orders.Remove(order) };
-        return held;
+        if (_orders.GetValueOrDefault(id) is not { Stage: Stage.Reserved } order)
+            throw new CommandFailedException($"the order {id} is not reserved");
+        _orders.Set(id, order with { Stage = stage });
+        return order;
     }
 }

@@ -13,8 +13,8 @@
 #      cd -
 # 3. Choose a storage class for the claim warehouse-backups below, and start the pods.
 #      kubectl apply --filename kubernetes.yaml
-# 4. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
-#    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
+# 4. Bootstrap the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put
+#    this step into a Job or a hook: it would create an empty cluster whenever the volumes are lost.
 #      kubectl port-forward pod/warehouse-1 8080
 #      raft bootstrap --nodes http://localhost:8080/raft --token-file ~/warehouse-secrets/admin.token
 #
@@ -71,10 +71,10 @@ metadata:
   name: warehouse-backups
 spec:
   # Whichever node leads writes the backups, so all share this volume. Add the storageClassName of a shared file system,
-  # such as NFS, in which the user 1654 can write. On a single machine, as with kind, write ReadWriteOnce instead.
+  # such as NFS, in which the user 1654 can write. On a single server, as with kind, write ReadWriteOnce instead.
   accessModes: [ReadWriteMany]
   # Room for the 24 backups that are kept, the next one, and the copy that restore.yaml makes.
-  resources: { requests: { storage: 5Gi } }
+  resources: { requests: { storage: 30Gi } }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -112,9 +112,6 @@ spec:
             - --raft:members:node-1=warehouse-1.warehouse-nodes:9101
             - --raft:members:node-2=warehouse-2.warehouse-nodes:9101
             - --raft:members:node-3=warehouse-3.warehouse-nodes:9101
-            # Twice maxStateSize of appsettings.json. The heap needs 512 MiB + 2.5 times that state, and .NET gives it
-            # three quarters of the memory limit below. Change all three together.
-            - --raft:stateShare=200MiB
             - --raft:dataFolder=/data
             - --raft:secret:file=/secret/secret
             # All addresses, because the pod's name may not resolve yet when it starts.
@@ -165,4 +162,5 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 5Gi } }
+        # At least six times maxStateSize of appsettings.json, and 1 GiB. Change both together.
+        resources: { requests: { storage: 10Gi } }

@@ -72,7 +72,7 @@ metadata:
   labels: { app: warehouse, step: restore }
 spec:
   accessModes: [ReadWriteOnce]
-  resources: { requests: { storage: 5Gi } }
+  resources: { requests: { storage: 10Gi } }
 ---
 apiVersion: v1
 kind: Pod

@@ -14,8 +14,9 @@ public sealed class AnalyzerManualSpecs
     {
         string[] files =
         [
-            "Raft.Actors/samples/Warehouse/Inventory.cs", "Raft.Specs/InProcess/Samples/Hall.cs",
-            "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/Warehouse/Version2.cs",
+            "Raft.Actors/samples/InMemory/Inventory.cs", "Raft.Specs/InProcess/Samples/Hall.cs",
+            "Raft.Specs/Pure/Typed/Planner.cs", "Raft.Actors/samples/InMemory/Version2.cs",
+            "Raft.Actors/samples/Wallets/Balances.cs", "Raft.Specs/InProcess/Samples/TableShop.cs",
         ];
         const string carrier = "public interface ICarrier { Task Book(string id, string order, CancellationToken c); }";
 

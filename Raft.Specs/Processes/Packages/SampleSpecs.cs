@@ -6,7 +6,7 @@ using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Packages;
 
-/// <summary>The sample application, copied out of the clone and built with the packed packages.</summary>
+/// <summary>The sample with a <c>RaftMachine</c>, copied out of the clone and built with the packed packages.</summary>
 [Collection("processes")]
 public sealed class SampleSpecs : IDisposable
 {
@@ -95,21 +95,21 @@ public sealed class SampleSpecs : IDisposable
         }
 
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
-        Assert.Contains("Passed!", await _folder.Dotnet(["test", "Warehouse.Specs", .. options]));
-        await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "second", .. options]);
+        Assert.Contains("Passed!", await _folder.Dotnet(["test", "InMemory.Specs", .. options]));
+        await _folder.Dotnet(["build", "InMemory", "--no-restore", "-o", "second", .. options]);
         // It imports all namespaces that it needs, so the package adds no global using.
         Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
-        var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "Warehouse.Specs", "Version1.cs"));
-        await _folder.Write("Warehouse/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
-        await _folder.Write("Warehouse/Program.cs", FirstProgram);
-        File.Delete(Path.Combine(_folder.Path, "Warehouse", "StockWatcher.cs"));
-        await _folder.Dotnet(["build", "Warehouse", "--no-restore", "-o", "first", .. options]);
+        var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "InMemory.Specs", "Version1.cs"));
+        await _folder.Write("InMemory/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
+        await _folder.Write("InMemory/Program.cs", FirstProgram);
+        File.Delete(Path.Combine(_folder.Path, "InMemory", "StockWatcher.cs"));
+        await _folder.Dotnet(["build", "InMemory", "--no-restore", "-o", "first", .. options]);
     }
 
     private HostProcess Start(int node, string version) => HostProcess.StartFile(
         "dotnet",
         [
-            Path.Combine(_folder.Path, version, "Warehouse.dll"), $"--urls=http://127.0.0.1:{_ports[node].Http}",
+            Path.Combine(_folder.Path, version, "InMemory.dll"), $"--urls=http://127.0.0.1:{_ports[node].Http}",
             $"--contentRoot={_folder.Path}", $"--raft:node=node-{node}", "--raft:snapshot:everyEntries=100",
             .. _ports.Select((port, i) => $"--raft:members:node-{i}=127.0.0.1:{port.Raft}"),
             $"--raft:dataFolder={Path.Combine(_folder.Path, "data", $"{node}")}", "--Logging:LogLevel:Default=Warning",

@@ -13,6 +13,7 @@ public sealed partial class TemplateSpecs : IDisposable
 {
     // Neither name is valid as it stands both in C# and in Kubernetes.
     private const string Machine = "my-shop", Actors = "Acme.Bank";
+    private const string InMemory = "Depot";
 
     private static readonly string[] Packed =
     [
@@ -26,23 +27,27 @@ public sealed partial class TemplateSpecs : IDisposable
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public async Task Both_variants_build_and_pass_their_specs()
+    public async Task All_variants_build_and_pass_their_specs()
     {
         await Create();
-        await _folder.Write("both.slnx", $"""
+        await _folder.Write("all.slnx", $"""
             <Solution>
               <Project Path="{Machine}/{Machine}.Specs/{Machine}.Specs.csproj" />
               <Project Path="{Actors}/{Actors}.Specs/{Actors}.Specs.csproj" />
+              <Project Path="{InMemory}/{InMemory}.Specs/{InMemory}.Specs.csproj" />
             </Solution>
             """);
         Assert.All(Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories).Where(IsGenerated), file =>
             Assert.DoesNotMatch(@"Warehouse|Template\.|kubernetes-name|InClone|#if|Version2", File.ReadAllText(file)));
         Assert.Contains("serviceName: acme-bank-nodes", await Read($"{Actors}/{Actors}/kubernetes.yaml"));
         Assert.Contains($"\"{Machine}.dll\"]", await Read($"{Machine}/{Machine}/Dockerfile"));
+        Assert.Contains(": RaftTableMachine", await Read($"{Machine}/{Machine}/Inventory.cs"));
+        Assert.Contains(": RaftMachine<", await Read($"{InMemory}/{InMemory}/Inventory.cs"));
+        Assert.Contains("onChange", await Read($"{InMemory}/{InMemory}/appsettings.json"));
 
-        var output = await _folder.Dotnet("test", "both.slnx", "-v", "q");
+        var output = await _folder.Dotnet("test", "all.slnx", "-v", "q");
 
-        Assert.Equal(2, output.Split("Passed!").Length - 1);
+        Assert.Equal(3, output.Split("Passed!").Length - 1);
         Assert.DoesNotMatch("warning (CS|RAFT)", output);
         // They import all namespaces that they need, so the package adds no global using.
         Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
@@ -112,6 +117,7 @@ public sealed partial class TemplateSpecs : IDisposable
         await _folder.Dotnet(["new", "install", _folder.PackageOf("RaftAkka.Templates"), .. hive]);
         await _folder.Dotnet(["new", "raft", "--output", Machine, "--no-update-check", .. hive]);
         await _folder.Dotnet(["new", "raft", "--output", Actors, "--persistence", "--no-update-check", .. hive]);
+        await _folder.Dotnet(["new", "raft", "--output", InMemory, "--in-memory", "--no-update-check", .. hive]);
         await _folder.Write("Directory.Build.props", """
             <Project>
               <PropertyGroup>
