@@ -65,9 +65,10 @@ public sealed class WorkerSpecs : IDisposable
               </ItemGroup>
             </Project>
             """);
-        var worker = EmbeddingSpecs.Document("docs/hosting.md").Split("## A whole worker service\n")[1];
+        var worker = EmbeddingSpecs.Document("docs/worker.md");
         var lease = EmbeddingSpecs.Document("docs/lease.md");
-        await _folder.Write("Sample.cs", worker.Split("```csharp\n")[2].Split("```")[0]);
+        await _folder.Write(
+            "Sample.cs", string.Concat(worker.Split("```csharp\n")[2..].Select(block => block.Split("```")[0])));
         await _folder.Write("Hosted.cs", worker.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Exclusive.cs", lease.Split("```csharp\n")[1].Split("```")[0]);
         await _folder.Write("Program.cs", """

@@ -38,7 +38,7 @@ public sealed class AkkaHostingSpecs : IDisposable
     public async Task The_service_in_the_manual_is_compiled_here_and_serves_until_the_host_stops()
     {
         Assert.Contains(
-            $"```csharp\n{EmbeddingSpecs.Text("Hosted.cs")}```\n", EmbeddingSpecs.Document("docs/hosting.md"),
+            $"```csharp\n{EmbeddingSpecs.Text("Hosted.cs")}```\n", EmbeddingSpecs.Document("docs/worker.md"),
             StringComparison.Ordinal);
         using var host = Hosted.Build(
         [

@@ -6,32 +6,32 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-// The code in types.md, in the library's README, and the outcomes in retries.md.
+// The code in api-examples.md, in the READMEs of the library and the TestKit, and the routes in retries.md.
 namespace Shop.FirstDay;
 
-[RaftType("book")] public sealed record Book(string Order, int Seats) : IRaftCommand<int>;
+[RaftType("book")] public sealed record Book([RaftOnce] string Order, int Seats) : IRaftCommand<int>;
 [RaftType("free")] public sealed record FreeSeats : IRaftQuery<int>;
+[RaftType("fits")] public sealed record FitsTheHall : IRaftQuery<bool>;
 
-public sealed class BoxOffice : RaftMachine<RaftMap<string, int>>
+public sealed class BoxOffice : RaftTableMachine
 {
-    public BoxOffice() : base([])
+    public BoxOffice()
     {
+        var sold = Table<string, int>("sold");
+        int Free() => 100 - sold.GetValueOrDefault("hall");
+
         Command((Book book) =>
         {
-            if (State.ContainsKey(book.Order))
-                return Free;                        // a repeated order books nothing more
-            if (book.Seats < 1 || book.Seats > Free)
-                throw new CommandFailedException($"cannot book {book.Seats} of {Free} seats");
-            State = State.SetItem(book.Order, book.Seats);
-            return Free;
+            if (book.Seats < 1 || book.Seats > Free())
+                throw new CommandFailedException($"cannot book {book.Seats} of {Free()} seats");
+            sold.Set("hall", sold.GetValueOrDefault("hall") + book.Seats);
+            return Free();
         });
-        Query((FreeSeats _) => Free);
+        Query((FreeSeats _) => Free());
+        Query((FitsTheHall _) => Free() >= 0);
     }
-
-    private int Free => 100 - State.Values.Sum();
 }
 
-[RaftType("cancel", Version = 2)] public sealed record Cancel(string Order) : IRaftCommand<int>;
 public sealed record Party(string Order, RaftList<string> Guests);
 
 public static class Routes
@@ -44,17 +44,17 @@ public static class Routes
         app.MapGet("/leader", (RaftGroup group) => $"{group.Leadership.Leader}");
     }
 
-    public static async Task<IResult> Try(IRaftClient<BoxOffice> office, string order, int seats)
+    public static void Respond(WebApplication app, IRaftClient<BoxOffice> office)
+    {
+        app.MapPost("/orders", (Book book) => office.TrySend(book).ToHttpResult());
+        app.MapGet("/free", () => office.TryRead(new FreeSeats()).ToHttpResult(free => Results.Ok(new { free })));
+    }
+
+    public static async Task<bool> Try(IRaftClient<BoxOffice> office, string order, int seats)
     {
         var answer = await office.TrySend(new Book(order, seats));
-        return answer.Outcome switch
-        {
-            CommandAnswer.Committed => Results.Ok(new { answer.Value }),
-            CommandAnswer.Failed failed => Results.Problem(failed.Reason, statusCode: 409),
-            CommandAnswer.Refused refused => Results.Problem(refused.Reason, statusCode: 400),
-            CommandAnswer.Unknown unknown => Results.Problem(unknown.Reason, statusCode: 504),  // it may be applied
-            var other => Results.Problem($"{other}", statusCode: 503),                          // it is not applied
-        };
+        var isInDoubt = answer.Outcome is CommandAnswer.Unknown;
+        return isInDoubt;
     }
 
     public static async Task<IResult> Send(IRaftClient<BoxOffice> office, string order, int seats)
@@ -88,6 +88,6 @@ public sealed class FirstDaySpecs
         () => new BoxOffice(),
         command: random => new Book($"order-{random.Next(50)}", random.Next(10)),
         query: _ => new FreeSeats(),
-        invariant: orders => Assert.InRange(orders.Values.Sum(), 0, 100),
+        invariant: new FitsTheHall(),
         seeds: 2);
 }

@@ -5,33 +5,37 @@ using Raft.Actors.Machines;
 namespace Shop.Payments;
 
 public enum Stage { Held, Paying, Sold, Declined, Expired, InDoubt }
-public sealed record Booking(int Seats, Stage Stage);
+public sealed record Booking(int Seats, [RaftIndex] Stage Stage);
 
-[RaftType("book")] public sealed record Book(string Order, int Seats) : IRaftCommand<Stage>;
+[RaftType("book")] public sealed record Book([RaftOnce] string Order, int Seats) : IRaftCommand<Stage>;
 [RaftType("expire")] public sealed record Expire(string Order) : IRaftCommand;
 [RaftType("pay")] public sealed record Pay(string Order, string CardToken, decimal Amount) : IRaftCommand<Stage>;
 [RaftType("charge")] public sealed record Charge(string Order, string CardToken, decimal Amount) : IRaftEffect;
 [RaftType("settle")] public sealed record Settle(string Order, Stage Result) : IRaftCommand;
 [RaftType("stage")] public sealed record StageOf(string Order) : IRaftQuery<Stage?>;
 
-public sealed class BoxOffice : RaftMachine<RaftMap<string, Booking>>
+public sealed class BoxOffice : RaftTableMachine
 {
-    public BoxOffice(IServiceScopeFactory scopes) : base([])
+    private readonly RaftTable<string, Booking> _bookings;
+
+    public BoxOffice(IServiceScopeFactory scopes)
     {
+        _bookings = Table<string, Booking>("bookings");
+
         Command((Book book) =>
         {
-            if (State.TryGetValue(book.Order, out var known))
-                return known.Stage;
+            if (_bookings.ContainsKey(book.Order))
+                throw new CommandFailedException($"the order {book.Order} exists already");
             if (book.Seats < 1 || book.Seats > Free)
                 throw new CommandFailedException($"cannot book {book.Seats} of {Free} seats");
-            State = State.SetItem(book.Order, new(book.Seats, Stage.Held));
+            _bookings.Set(book.Order, new(book.Seats, Stage.Held));
             StartTimer(book.Order, TimeSpan.FromMinutes(1), new Expire(book.Order));
             return Stage.Held;
         });
         Command((Expire expire) => Move(expire.Order, from: [Stage.Held], Stage.Expired));
         Command((Pay pay) =>
         {
-            var booking = State.GetValueOrDefault(pay.Order) ?? throw new CommandFailedException("no such order");
+            var booking = _bookings.GetValueOrDefault(pay.Order) ?? throw new CommandFailedException("no such order");
             if (booking.Stage != Stage.Held)
                 return booking.Stage;
             Move(pay.Order, from: [Stage.Held], Stage.Paying);
@@ -48,16 +52,18 @@ public sealed class BoxOffice : RaftMachine<RaftMap<string, Booking>>
         });
         Command((Settle settle) => Move(settle.Order, from: [Stage.Paying, Stage.InDoubt], settle.Result));
         OnGivenUp((Charge charge, RaftFailure _) => new Settle(charge.Order, Stage.InDoubt));
-        Query((StageOf query) => State.GetValueOrDefault(query.Order)?.Stage);
+        Query((StageOf query) => _bookings.GetValueOrDefault(query.Order)?.Stage);
     }
 
-    private int Free =>
-        100 - State.Values.Where(one => one.Stage is not (Stage.Declined or Stage.Expired)).Sum(one => one.Seats);
+    private int Free => 100 - new[] { Stage.Held, Stage.Paying, Stage.Sold, Stage.InDoubt }
+        .SelectMany(stage => _bookings.Seek(booking => booking.Stage).At(stage)).Sum(item => item.Value.Seats);
 
-    private void Move(string order, Stage[] from, Stage to) =>
-        State = State.TryGetValue(order, out var booking) && from.Contains(booking.Stage)
-            ? State.SetItem(order, booking with { Stage = to })
-            : throw new CommandFailedException($"the order {order} cannot become {to}");
+    private void Move(string order, Stage[] from, Stage to)
+    {
+        if (!_bookings.TryGetValue(order, out var booking) || !from.Contains(booking.Stage))
+            throw new CommandFailedException($"the order {order} cannot become {to}");
+        _bookings.Set(order, booking with { Stage = to });
+    }
 }
 
 public interface IPayments

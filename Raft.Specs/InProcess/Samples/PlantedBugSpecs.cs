@@ -1,20 +1,19 @@
 using System.Runtime.Loader;
-using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Verbs;
 using Raft.Testing;
 
 namespace Raft.Specs.InProcess.Samples;
 
-/// <summary>The sample in the README of Raft.TestKit finds bugs in a state machine.</summary>
+/// <summary>The sample in machines.md finds bugs in a state machine.</summary>
 public sealed class PlantedBugSpecs
 {
     [Fact]
-    public void The_sample_in_the_readme_is_compiled_here()
+    public void The_sample_in_the_manual_is_compiled_here()
     {
         var sample = EmbeddingSpecs.Text("BankSpecs.cs");
-        var readme = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Specs", "TestKit", "README.md"));
+        var page = EmbeddingSpecs.Document("docs/machines.md");
 
-        Assert.Contains($"```csharp\n{sample}```\n", readme.ReplaceLineEndings("\n"), StringComparison.Ordinal);
+        Assert.Contains($"```csharp\n{sample}```\n", page, StringComparison.Ordinal);
     }
 
     [Theory]

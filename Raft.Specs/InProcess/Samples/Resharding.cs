@@ -8,24 +8,27 @@ using Raft.Actors.Machines;
 namespace Shop.Resharding;
 
 [RaftType("export")] public sealed record Export(string? Next) : IRaftQuery<RaftPage<RaftItem<string, long>>>;
-[RaftType("import", Version = 2)] public sealed record Import(string Account, long Balance) : IRaftCommand<long>;
+[RaftType("import")] public sealed record Import(string Account, long Balance) : IRaftCommand<long>;
 
-public sealed class Bank : RaftMachine<RaftMap<string, long>>
+public sealed class Bank : RaftTableMachine
 {
-    public Bank() : base([])
+    public Bank()
     {
+        var balances = Table<string, long>("balances");
+
         Command((Deposit deposit) =>
         {
-            State = State.SetItem(deposit.Account, State.GetValueOrDefault(deposit.Account) + deposit.Amount);
-            return State[deposit.Account];
+            var balance = balances.GetValueOrDefault(deposit.Account) + deposit.Amount;
+            balances.Set(deposit.Account, balance);
+            return balance;
         });
-        Query((BalanceOf query) => State.GetValueOrDefault(query.Account));
-        Query((Export export) => State.Seek().Page(100, export.Next));
+        Query((BalanceOf query) => balances.GetValueOrDefault(query.Account));
+        Query((Export export) => balances.Seek().Page(100, export.Next));
         Command((Import import) =>
         {
-            if (!State.ContainsKey(import.Account))
-                State = State.SetItem(import.Account, import.Balance);
-            return State[import.Account];
+            if (!balances.ContainsKey(import.Account))
+                balances.Set(import.Account, import.Balance);
+            return balances[import.Account];
         });
     }
 }

@@ -8,7 +8,7 @@ using Raft.Specs.Tools.Fixtures;
 using Shop;
 using Shop.Resharding;
 using NewBank = Shop.Resharding.Bank;
-using OldBank = Shop.Bank;
+using OldBank = Shop.TableGuides.Bank;
 
 namespace Raft.Specs.InProcess.Samples;
 

@@ -4,7 +4,7 @@ using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 
-// The code in shards.md and shard-runbook.md.
+// The code in shards.md and manual-shards.md.
 namespace Shop;
 
 public static class Sharded

@@ -11,6 +11,7 @@ namespace Raft.Specs.Rules.Docs;
 public sealed class HealthPageSpecs
 {
     private const string Health = "Raft.Actors/docs/health.md", Troubleshooting = "Raft.Host/docs/troubleshooting.md";
+    private const string OfShards = "Raft.Actors/docs/shard-health.md";
     private const string Command = "RAFT_DOCS=write ./raft test HealthPageSpecs";
     private const Blockers Leaderless = Blockers.NoLeader | Blockers.NoLeaderForLong | Blockers.NotReplayed;
 
@@ -74,7 +75,7 @@ public sealed class HealthPageSpecs
         ];
 
         Expect(
-            Health, "set", ["one shard, while the others work", "code", "`live`", "`ready`", "`ready`, if strict"],
+            OfShards, "set", ["one shard, while the others work", "code", "`live`", "`ready`", "`ready`, if strict"],
             from row in rows
             let shards = new HealthFacts[] { row.Facts with { Shard = "bank-1" }, new(Self, [], Shard: "bank-2") }
             let code = HostHealth.Of(HealthProbe.Ready, shards).Codes.Single()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Raft.Specs.Rules.Tidy;
 using Raft.Specs.Tools.Fixtures;
@@ -8,10 +9,11 @@ namespace Raft.Specs.Rules.Docs;
 /// <summary>The manual describes the present version, and the pages that others refer to stay in it.</summary>
 public sealed partial class ManualSpecs
 {
-    private static readonly string[] AboutVersions = ["CHANGELOG.md", "Raft.Actors/docs/upgrade.md"];
+    private static readonly string[] AboutVersions =
+        ["CHANGELOG.md", "Raft.Actors/docs/upgrade-old.md", "Raft.Actors/docs/upgrade.md"];
 
     [Fact]
-    public void Past_versions_appear_only_in_the_changelog_and_on_the_page_about_upgrades()
+    public void Past_versions_appear_only_in_the_changelog_and_on_the_pages_about_upgrades()
     {
         var present = typeof(ManualSpecs).Assembly.GetName().Version!.ToString(3);
         var past = Release.All.Select(release => $"{release.Version}").Except([present]).ToHashSet();
@@ -40,6 +42,23 @@ public sealed partial class ManualSpecs
     [InlineData("Raft.Host/docs/migrate.md", "Large revisions")]
     public void A_section_that_a_released_message_names_can_still_be_found(string page, string section) =>
         Assert.Contains(section, Document.At(page).Text, StringComparison.Ordinal);
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task Every_page_of_the_last_release_still_exists()
+    {
+        var start = new ProcessStartInfo("git", ["ls-tree", "-r", "--name-only", Release.Last.Commit!])
+        {
+            WorkingDirectory = Repository.Root,
+            RedirectStandardOutput = true,
+        };
+        using var git = Process.Start(start)!;
+        var pages = (await git.StandardOutput.ReadToEndAsync()).Split('\n')
+            .Where(path => path.EndsWith(".md", StringComparison.Ordinal)).ToList();
+
+        Assert.NotEmpty(pages);
+        TidySpecs.Nothing(pages.Where(path => !File.Exists(Path.Combine(Repository.Root, path))));
+    }
 
     // All parts of a number, so that an IP address is not taken for a version.
     [GeneratedRegex(@"\d+(\.\d+)+")]

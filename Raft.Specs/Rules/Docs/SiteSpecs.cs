@@ -36,7 +36,7 @@ public sealed class SiteSpecs
 
         var site = SitePages.Of(pages, _ => "");
 
-        Assert.Equal(15, site.Keys.Count(path => path.StartsWith("examples/", StringComparison.Ordinal)));
+        Assert.Equal(16, site.Keys.Count(path => path.StartsWith("examples/", StringComparison.Ordinal)));
         TidySpecs.Nothing(pages.Keys.Where(path => path.Contains("/docs/", StringComparison.Ordinal)
             && !pages[path].StartsWith("# Moved\n", StringComparison.Ordinal)
             && !site["manual/toc.yml"].Contains(path, StringComparison.Ordinal)));

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Raft.Host.Cli;
 using Raft.Specs.Processes.Packages;
 using Raft.Specs.Tools.Fixtures;
 
@@ -46,17 +47,18 @@ public sealed partial class TutorialSpecs : IDisposable
         {
             // The nodes are jobs of the shell, and must not outlive a step that fails.
             shell.Type("trap 'jobs -p > jobs; kill -9 $(cat jobs) 2>/dev/null || :; wait' EXIT; trap exit TERM");
+            shell.Type($"raft() {{ dotnet '{typeof(CommandLine).Assembly.Location}' \"$@\"; }}");
             foreach (var (kind, file, text) in Blocks(page))
             {
                 await (kind switch
                 {
                     "sh" => Type(shell, text),
-                    "diff" => AddLines(file, text),
+                    "diff" => Patch(file, text),
                     _ => _folder.Write(file, text),
                 });
             }
 
-            Assert.Matches(@"Failed: +0, Passed: +3,", shell.Output);
+            Assert.Matches(@"Failed: +0, Passed: +1,", shell.Output);
         }
         finally
         {
@@ -68,7 +70,7 @@ public sealed partial class TutorialSpecs : IDisposable
     private static async Task Type(Terminal shell, string block)
     {
         var done = $"-- done {shell.Output.Length} --";
-        var script = Expectation().Replace(block, """said=$$($1); echo "$$said (expected: $2)"; [ "$$said" = "$2" ]""");
+        var script = Expectation().Replace(block, """said=$$($1); echo "$$said" 'expected: $2'; [ "$$said" = '$2' ]""");
         shell.Type($"{{ {script}}} </dev/null; echo '{done}'");
         await Wait.Until("the block has ended", () => shell.HasExited || IsDone(), () => shell.Output);
         Assert.True(IsDone(), $"This block fails:\n{block}\n{shell.Output}");
@@ -76,15 +78,15 @@ public sealed partial class TutorialSpecs : IDisposable
         bool IsDone() => shell.Output.Contains(done, StringComparison.Ordinal);
     }
 
-    private async Task AddLines(string file, string diff)
+    private async Task Patch(string file, string diff)
     {
         var lines = diff.TrimEnd('\n').Split('\n');
-        var context = lines.Single(line => line[0] == ' ')[1..];
         var text = await File.ReadAllTextAsync(Path.Combine(_folder.Path, file));
 
-        Assert.Contains(context, text, StringComparison.Ordinal);
-        await _folder.Write(
-            file, text.Replace(context, string.Join('\n', lines.Select(line => line[1..])), StringComparison.Ordinal));
+        Assert.Contains(Without('+'), text, StringComparison.Ordinal);
+        await _folder.Write(file, text.Replace(Without('+'), Without('-'), StringComparison.Ordinal));
+
+        string Without(char mark) => string.Join('\n', lines.Where(line => line[0] != mark).Select(line => line[1..]));
     }
 
     private async Task Install(params string[] projects)

@@ -10,8 +10,8 @@ namespace Raft.Specs.Tools.Site;
 /// </summary>
 internal static partial class SitePages
 {
-    /// <summary>The start page of the API reference.</summary>
-    public const string Types = "Raft.Actors/docs/types.md";
+    /// <summary>The page with the examples of the API reference.</summary>
+    public const string Types = "Raft.Actors/docs/api-examples.md";
 
     /// <summary>The list of all pages of the manual.</summary>
     public const string Index = "Raft.Actors/docs/README.md";
