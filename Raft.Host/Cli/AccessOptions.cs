@@ -18,7 +18,7 @@ internal sealed class AccessOptions
 
     private readonly Option<string?> _token = new("--token")
     {
-        Description = $"Bearer token (default: ${TokenVariable}). Others on this machine may see it: prefer "
+        Description = $"Bearer token (default: ${TokenVariable}). Others on this computer may see it: prefer "
             + "--token-file",
         HelpName = "TOKEN",
     };
@@ -28,7 +28,7 @@ internal sealed class AccessOptions
 
     private readonly Option<string?> _authority =
         File("--ca", "With https: the CA that signed the nodes' certificates, in PEM "
-            + $"(default: ${AuthorityVariable}, or the CAs that this machine trusts)");
+            + $"(default: ${AuthorityVariable}, or the CAs that this computer trusts)");
 
     private readonly Option<string?> _certificate =
         File("--cert", "With https: a client certificate, in PEM, if the nodes ask for one");

@@ -16,7 +16,7 @@ internal sealed class InitVerb : Verb
     private readonly Option<string?> _nodes = new("--nodes")
     {
         Description = "The hosts, each with an optional name (db-1=10.0.0.1), "
-            + $"or a number of nodes on this machine; at most {PlannedNode.Most}",
+            + $"or a number of nodes on this computer; at most {PlannedNode.Most}",
         HelpName = "HOST,HOST…|N",
     };
 
@@ -72,7 +72,7 @@ internal sealed class InitVerb : Verb
 
     private readonly Option<string?> _founders = new("--founders")
     {
-        Description = "none, for production: the nodes wait for raft bootstrap. all (default): they found the cluster "
+        Description = "none, for production: the nodes wait for raft bootstrap. all (default): they bootstrap "
             + "whenever all are empty",
         HelpName = "none|all",
     };
@@ -86,10 +86,10 @@ internal sealed class InitVerb : Verb
         : base(
             "init",
             "Write the configuration of a new cluster. One file that all nodes share, one for each node, and with "
-                + "--with-certificates all certificates, tokens and the secret. For other machines there is a folder "
+                + "--with-certificates all certificates, tokens and the secret. For other servers there is a folder "
                 + "for each, to copy. Only --renew overwrites files. --add sets raft.join for first nodes that "
-                + "could found a cluster by themselves.",
-            "raft init --nodes 3 --out trial                 # three on this machine, on 8001 to 8003",
+                + "could bootstrap a cluster by themselves.",
+            "raft init --nodes 3 --out trial                 # three on this computer, on 8001 to 8003",
             "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates --founders none",
             "raft init --nodes a=db-1.lan,b=db-2.lan,c=db-3.lan --out lan --trusted-network",
             "raft init --add node-4=10.0.0.4 --out my-cluster   # later: one more node",
@@ -256,7 +256,7 @@ internal sealed class InitVerb : Verb
     private static void TellOrder(TextWriter output)
     {
         output.WriteLine();
-        output.WriteLine("When all nodes run, found the cluster, once:");
+        output.WriteLine("When all nodes run, bootstrap the cluster, once:");
         output.WriteLine($"  {CommandLine.ProgramName} bootstrap");
     }
 

@@ -9,9 +9,9 @@
 #      kubectl create secret generic raft-certificates \
 #        $(printf -- '--from-file=%s ' certificates/ca.pem certificates/raft-*)
 # 3. Build the image of hocon/docker/Dockerfile, push it to your registry, and write its name below. For a cluster on
-#    this machine: kind load docker-image raft-host:0.7.0, or minikube image load raft-host:0.6.0
+#    this machine: kind load docker-image raft-host:0.7.0, or minikube image load raft-host:0.7.0
 # 4. kubectl apply --filename raft.yaml
-# 5. Found the cluster, once. Until then the pods run but are not ready, so the tunnel goes to a pod. Never put this
+# 5. Bootstrap the cluster, once. Until then the pods are not ready, so the tunnel goes to a pod. Never put this
 #    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
 #      kubectl port-forward pod/raft-0 8001
 #      raft bootstrap --nodes https://localhost:8001 --ca certificates/ca.pem --token-file admin.token
@@ -101,7 +101,7 @@ spec:
             - --config=/config/$(NODE).conf
             - --data=/data
             - --set=raft.host.peers.host=0.0.0.0
-            # Pods that return with empty volumes wait, and do not found a new cluster.
+            # Pods that return with empty volumes wait, and do not bootstrap a new cluster.
             - --set=raft.founders=none
             # A volume needs six times this size, and 1 GiB. Change both together.
             - --set=raft.max-state-size=1536MiB

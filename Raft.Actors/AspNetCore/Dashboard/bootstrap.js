@@ -1,12 +1,12 @@
-// The button that founds a new cluster. It checks first, and shows each host's folder before it asks.
+// The button that bootstraps a new cluster. It checks first, and shows each host's folder before it asks.
 
 import { el, setText } from "./dom.js";
 import { read } from "./list.js";
 
-// The order covers all groups, so its route is beside the dashboard's files, also on the page of one group.
+// The request covers all groups, so its route is beside the dashboard's files, also on the page of one group.
 const ROUTE = new URL("../v1/bootstrap", import.meta.url);
 
-const button = el("button", { type: "button", onclick: order }, "Found a new cluster…");
+const button = el("button", { type: "button", onclick: order }, "Bootstrap a new cluster…");
 const outcome = el("p", { class: "result", role: "status" });
 const offer = el("div", { id: "bootstrap" }, button, outcome);
 
@@ -29,6 +29,6 @@ async function order() {
 }
 
 const question = ({ groups, hosts }) => [
-  `Found ${groups.join(", ")} without any data? If this cluster has ever had data, cancel and check these folders:`,
+  `Bootstrap ${groups.join(", ")} without any data? If this cluster has ever had data, cancel and check these folders:`,
   ...hosts.map((host) => `${host.node}: ${host.folders.join(", ")}`),
 ].join("\n");

@@ -174,5 +174,5 @@ class Page {
 
 start().catch((error) => {
   setText(byId("story"), "");
-  byId("problems").replaceChildren(notice(`The page cannot start: ${error.message}`));
+  byId("problems").replaceChildren(notice(`The dashboard cannot start: ${error.message}`));
 });

@@ -22,7 +22,7 @@ export class Effects {
       el("button", { type: "button", "aria-current": isOn ? "true" : null, onclick: () => location.hash = view }, text);
     card.tabs.append(filter("All", "effects", !onlyFailing), filter("Failing", "failing", onlyFailing));
     this.retry = el("button", { type: "button", onclick: () => this.#order("retry", "Retried") }, "Retry now");
-    this.giveUp = el("button", { type: "button", class: "danger", onclick: () => this.#giveUp() }, "Give up");
+    this.giveUp = el("button", { type: "button", class: "danger", onclick: () => this.#giveUp() }, "Abandon");
     this.note = el("span", { class: "key" });
     this.all = link("Select all", () => this.#selectAll());
     this.onPage = el("input", { type: "checkbox", "aria-label": "Select this page", onchange: () => this.#select(this.ids, this.onPage.checked) });
@@ -72,8 +72,8 @@ export class Effects {
 
   #giveUp() {
     const what = this.selected.size === 1 ? `the effect ${[...this.selected][0]}` : effects(this.selected.size);
-    if (confirm(`Give up ${what}? An effect that is given up never runs again, but an earlier attempt may have done its work.`))
-      this.#order("give-up", "Given up");
+    if (confirm(`Abandon ${what}? An abandoned effect never runs again, but an earlier attempt may have done its work.`))
+      this.#order("give-up", "Abandoned");
   }
 
   /** Orders the selected effects in parts, and reports each outcome. It stops at a part that is refused as a whole. */

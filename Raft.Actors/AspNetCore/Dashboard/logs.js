@@ -73,7 +73,7 @@ export class Logs {
       if (!entry) {
         const gone = state && index < state.logFrom && index <= state.last;
         set(cell, "class", gone ? "cell compacted" : "cell none");
-        set(cell, "title", gone ? `entry ${index}: in the snapshot, or before the entries that this page has` : null);
+        set(cell, "title", gone ? `entry ${index}: in the snapshot, or before the entries that the dashboard has` : null);
         setText(cell, "");
         continue;
       }

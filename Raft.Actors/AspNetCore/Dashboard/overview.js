@@ -88,7 +88,7 @@ export class Overview {
     else
       replace(byId("problems"), problems, (problem) => problemItem(problem, VIEW_OF[problem.code]));
     setText(this.about, !node ? "" : [
-      `This page comes from ${node}, which runs RaftAkka ${version}.`,
+      `This dashboard comes from ${node}, which runs RaftAkka ${version}.`,
       sizeBytes && `The state takes ${size(sizeBytes)} of ${size(quotaBytes)}.`, autopilot && `Autopilot: ${autopilot}`,
     ].filter(Boolean).join(" "));
     // A status lacks the address of its own node, so the members are read when the others have changed.

@@ -24,7 +24,7 @@ export class SetOrders {
     if (isOffered)
       return;
     const forms = placement ? [
-      this.#form("Drain a host…", (values) => this.#drain(values), field("Host to drain, or to give up if it is silent", "node", REQUIRED), submit("Remove")),
+      this.#form("Drain a host…", (values) => this.#drain(values), field("Host to drain, or to declare dead if it is silent", "node", REQUIRED), submit("Remove")),
       this.#form("Take a host back…", (values) => this.#takeBack(values), field("Host that was removed", "node", REQUIRED), submit("Add")),
     ] : [
       this.#form("Add a host…", (values) => this.#add(values), field("Host to add", "node", REQUIRED),
@@ -99,7 +99,7 @@ export class SetOrders {
   #drain({ node }) {
     const isSilent = this.placement.hosts.some((one) => one.node === node && one.memoryRoom === undefined);
     return this.#remove({ node }, isSilent
-      ? `${node} is silent. Give it up? Do that only if it is gone for good, and not if it is cut off.`
+      ? `${node} is silent. Declare it dead? Do that only if it is gone for good, and not if it is cut off.`
       : `Move all replicas of ${this.name} away from ${node}?`);
   }
 

@@ -91,7 +91,7 @@ function replication(model, nodes, missing, majority, origins) {
   const { leader } = model;
   const leads = `${leader.name} leads term ${leader.state.term}.`;
   if (model.nodes.size === 1)
-    return origins ? `${leads} This page shows one node: set raft.host.dashboard.nodes to show the others.` : leads;
+    return origins ? `${leads} This dashboard shows one node: set raft.host.dashboard.nodes to show the others.` : leads;
   const behind = nodes.find((node) => node !== leader && node.link === "open" && node.state && leader.state.last - node.state.last > 2);
   // In an application the states of the members are read at different times.
   if (behind && !missing && origins)

@@ -53,7 +53,7 @@ export class Tape {
       // The check below reports it.
     }
     if (head?.raftRecording !== FORMAT || !Array.isArray(head.nodes) || head.nodes.length > 64)
-      throw new Error("this is not a recording of this page");
+      throw new Error("this is not a recording of this dashboard");
     const tape = new Tape(head.nodes.map(String));
     tape.simulated = head.simulated === true;
     for (const [i, line] of lines.slice(1, MOST + 1).entries())

@@ -19,7 +19,7 @@ const STEPS = [
   },
   {
     title: "An election",
-    text: "The leader is killed. Its followers start pre-votes, and all but one give up. That one starts a new term and asks for votes. "
+    text: "The leader is killed. Its followers start pre-votes, and all but one withdraw. That one starts a new term and asks for votes. "
       + "With a majority it leads.",
     play: async (tour) => {
       await tour.demo.act(tour.leader, "kill");

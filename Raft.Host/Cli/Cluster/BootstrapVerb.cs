@@ -11,7 +11,7 @@ internal sealed class BootstrapVerb : ClientVerb
 {
     private readonly Option<string?> _only = new("--only")
     {
-        Description = "Found these groups, sets or shards although others have data, as when a release adds one",
+        Description = "Bootstrap these groups, sets or shards although others have data, as when a release adds one",
         HelpName = "NAME,…",
     };
 
@@ -21,8 +21,8 @@ internal sealed class BootstrapVerb : ClientVerb
     public BootstrapVerb()
         : base(
             "bootstrap",
-            "Found a new cluster whose nodes have raft.founders = none. It asks every member, and refuses if one is "
-                + "silent or has data. One order covers all groups of an application. Run it once, by hand: a script "
+            "Create a new cluster whose nodes have raft.founders = none. It asks every member, and refuses if one is "
+                + "silent or has data. It covers all groups of an application. Run it once, by hand: a script "
                 + "that runs it at each start would hide the loss of the data.",
             "raft bootstrap --dry-run        # shows the data folder of each member",
             "raft bootstrap",
@@ -39,7 +39,7 @@ internal sealed class BootstrapVerb : ClientVerb
     protected override Task<int?> Prepare(ParseResult line, CancellationToken cancel) =>
         line.GetValue(GroupOption) is null
             ? Task.FromResult<int?>(null)
-            : throw new UsageException("--group: the order covers all groups. To add one to a cluster, use --only");
+            : throw new UsageException("--group: bootstrap covers all groups. To add one to a cluster, use --only");
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {

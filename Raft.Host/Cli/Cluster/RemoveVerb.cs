@@ -11,7 +11,7 @@ internal sealed class RemoveVerb : MembershipVerb
         : base(
             "remove",
             "Remove a member. Its process runs on until you stop it. In a placed set, this drains a host and ends when "
-                + "it is empty, or gives up a silent one.",
+                + "it is empty, or declares a silent one dead.",
             "raft remove node-4",
             "raft remove node-1                         # a leader transfers leadership first") => Add(_node);
 

@@ -16,7 +16,7 @@ internal sealed class TransferVerb : ClientVerb
     public TransferVerb()
         : base(
             "transfer",
-            "Transfer leadership to another node. Do it before you restart the leader's machine.",
+            "Transfer leadership to another node. Do it before you restart the leader's server.",
             "raft transfer                   # prints: node-2 leads",
             "raft transfer node-3") => Add(_to);
 

@@ -7,7 +7,7 @@ using Spectre.Console;
 
 namespace Raft.Host.Cli;
 
-/// <summary><c>raft demo</c>: a whole cluster on this machine, with nodes that can be killed.</summary>
+/// <summary><c>raft demo</c>: a whole cluster on this computer, with nodes that can be killed.</summary>
 internal sealed class DemoVerb : Verb
 {
     private readonly Option<int> _nodes = new("--nodes")
@@ -46,7 +46,7 @@ internal sealed class DemoVerb : Verb
     public DemoVerb()
         : base(
             "demo",
-            "Start a cluster of processes on this machine. Ctrl-C stops it.",
+            "Start a cluster of processes on this computer. Ctrl-C stops it.",
             "raft demo",
             "raft demo --nodes 5",
             "raft demo --cluster             # then, in another terminal: raft demo start node-4",

@@ -13,7 +13,7 @@ internal sealed class LabVerb : Verb
     public LabVerb()
         : base(
             "lab",
-            "Run the tasks of a Raft lab and write its files. Starts three processes on this machine, or one of them "
+            "Run the tasks of a Raft lab and write its files. Starts three processes on this computer, or one of them "
                 + "in its own terminal.",
             "raft lab election               # task 2: leaders are killed until there is no majority",
             "raft lab replication            # task 3: a value remains after its leader is killed",

@@ -39,7 +39,7 @@ public sealed class BootstrapButtonSpecs
         page.Dialog += (_, dialog) => asked.SetResult(dialog);
         page.SetDefaultTimeout((float)Wait.Limit.TotalMilliseconds);
         await page.GotoAsync(url);
-        var button = page.GetByRole(AriaRole.Button, new() { Name = "Found a new cluster" });
+        var button = page.GetByRole(AriaRole.Button, new() { Name = "Bootstrap a new cluster" });
         var click = button.ClickAsync();
         var question = await asked.Task.WaitAsync(Wait.Limit);
         await (confirms ? question.AcceptAsync() : question.DismissAsync());

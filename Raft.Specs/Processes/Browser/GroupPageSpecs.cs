@@ -64,8 +64,8 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
         await page.Locator("#contents tbody input").First.UncheckAsync();
         await ShootAll(page, "group-effects");
         page.Dialog += (_, question) => question.AcceptAsync();
-        await Click(page, "Give up");
-        await Expect(page.Locator("#contents .result")).ToHaveTextAsync("Given up: 59 of 59 effects.");
+        await Click(page, "Abandon");
+        await Expect(page.Locator("#contents .result")).ToHaveTextAsync("Abandoned: 59 of 59 effects.");
         await Expect(page.Locator("#contents tbody tr")).ToHaveCountAsync(1);
 
         shop.Carrier.IsOpen = true;

@@ -248,7 +248,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
             Passed = check.Coverage;
         if (found is null && check.Types?.Edits is { } edits)
             thread.Warn(
-                $"This release changes the machine's types: {edits}. No checked value on this node reads differently, "
+                $"This release changes the stored types: {edits}. No checked value on this node reads differently, "
                 + "but one in a backup, a pending timer or from an older member may. Unless that is intended, roll "
                 + "back", null);
     }
@@ -260,7 +260,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
         var shapes = types.DescribeTypes();
         if (shapes is null)
             thread.Warn(
-                "The machine's types are too large or too unusual to be described, so no start will notice an edited "
+                "The stored types are too large or too unusual to be described, so no start will notice an edited "
                 + "default. Pin each default in a test", null);
         return shapes;
     }
