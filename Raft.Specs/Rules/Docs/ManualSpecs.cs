@@ -40,6 +40,9 @@ public sealed partial class ManualSpecs
     [InlineData("Raft.Host/docs/operate.md", "A damaged disk")]
     [InlineData("Raft.Host/docs/operate.md", "Two histories")]
     [InlineData("Raft.Host/docs/migrate.md", "Large revisions")]
+    [InlineData("Raft.Actors/docs/upgrade.md", "Large revisions")]
+    [InlineData("Raft.Actors/docs/repairs.md", "A damaged disk")]
+    [InlineData("Raft.Actors/docs/repairs.md", "Two histories")]
     public void A_section_that_a_released_message_names_can_still_be_found(string page, string section) =>
         Assert.Contains(section, Document.At(page).Text, StringComparison.Ordinal);
 
