@@ -44,7 +44,8 @@ public sealed class PeerMessageSpecs
         await ends.Next("for the end of the connection");
 
         // This actor refuses the next connection. On a busy system, frames arrive before it has done so.
-        var gate = (IInternalActorRef)to.Provider.ResolveActorRef("/system/endpointManager");
+        var gate = (IInternalActorRef)await to.System.ActorSelection("/system/endpointManager")
+            .ResolveOne(Timeouts.MaxWait);
         var connections = await from.Listen<AssociatedEvent>();
         gate.Suspend();
         await Wait.Until("it has connected again", () =>
