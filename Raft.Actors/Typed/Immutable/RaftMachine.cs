@@ -147,8 +147,15 @@ public abstract class RaftMachine : IObjectMachine
     /// </param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
     protected void Command<TCommand, TReply>(Func<TCommand, TReply> handler)
-        where TCommand : IRaftCommand<TReply> =>
+        where TCommand : IRaftCommand<TReply>
+    {
         Core.Handlers.AddCommand(new(typeof(TCommand), typeof(TReply), command => handler((TCommand)command)));
+        if (this is not RaftTableMachine
+            && StoredRecord.Of(typeof(TCommand)).Members.Any(member => member.Mark<RaftOnceAttribute>() is not null))
+            throw new InvalidOperationException(
+                $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "
+                + "the ids in your state");
+    }
 
     /// <summary>Registers the handler of a command whose reply has no value.</summary>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>

@@ -71,12 +71,13 @@ public sealed class JournalFileSpecs : IDisposable
     }
 
     [Fact]
-    public void A_row_that_is_missing_in_any_table_is_found_at_the_start()
+    public void A_row_that_is_missing_in_any_table_is_found_by_the_full_check()
     {
         var sound = Closed();
         foreach (var table in JournalTables.Layout.Tables)
         {
             File.WriteAllBytes(Place, sound);
+            File.Delete(SavedChecksums.PathOf(Place));
             using (var file = new Database(Place, 0, new DatabaseChecksums()))
                 file.Run($"DELETE FROM {table} WHERE checksum = (SELECT max(checksum) FROM {table})");
 
@@ -90,7 +91,7 @@ public sealed class JournalFileSpecs : IDisposable
     [InlineData(true)]
     public void A_flipped_bit_is_reported_as_damage_or_changes_no_response(bool isRunning)
     {
-        var (sound, found) = (Closed(), 0);
+        var (sound, checksums, found) = (Closed(), SavedChecksums.Read(Place)!, 0);
         var places = Enumerable.Range(0, sound.Length).Where(at => sound[at] != 0).ToArray();
         _random.Shuffle(places);
         places = [.. Enumerable.Repeat(WriteVersionAt, 3), .. places[..SpecRun.NightlySize(50, 1500)]];
@@ -98,6 +99,7 @@ public sealed class JournalFileSpecs : IDisposable
         {
             _machine.Dispose();
             File.WriteAllBytes(Place, sound);
+            checksums.Write(Place);
             var failure = Record.Exception(() =>
             {
                 if (isRunning)
@@ -129,6 +131,8 @@ public sealed class JournalFileSpecs : IDisposable
 
     private byte[] Closed()
     {
+        Write(1);                               // a file with only one commit would always get the full check
+        _machine.CaptureChanges(_index)!.Commit();
         Fill();
         _machine.Dispose();
         return File.ReadAllBytes(Place);

@@ -144,8 +144,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "without it, and drop it.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct the fill or that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
-            "The timer stays pending. Deploy a release that knows what it lacks, or drop that property and activate "
-            + "the drop.", null),
+            "The timer stays pending. Deploy a release that knows its command, or end it with CancelTimer. If only a "
+            + "property is unknown, you can also drop that and activate the drop.", null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

@@ -13,7 +13,7 @@ internal sealed class CatalogMerge
     private readonly TableCatalog _catalog;
     private readonly TableSchema _schema;
     private readonly List<string> _problems = [], _unexplained = [], _added = [];
-    private readonly HashSet<string> _keys, _lacking = [];
+    private readonly HashSet<string> _keys, _indexed, _lacking = [];
     private readonly List<TableStep> _drops, _newDrops;
 
     private CatalogMerge(TableCatalog catalog, TableSchema schema)
@@ -21,12 +21,9 @@ internal sealed class CatalogMerge
         (_catalog, _schema) = (catalog, schema);
         _drops = [.. schema.Steps.Where(step => step.Kind == StepKind.Drop && step.Version > catalog.Version)];
         _newDrops = _drops.FindAll(drop => !catalog.PendingDrops.Contains(drop.Path));
-        _keys =
-        [
-            .. schema.OnceKeys,
-            .. catalog.Indexes.Concat(schema.Indexes)
-                .SelectMany(index => index.Columns.SelectMany(column => catalog.PathsOf(index.Table, column))),
-        ];
+        (_keys, _indexed) = ([.. schema.OnceKeys, .. PathsOf(schema.Indexes)], [.. PathsOf(catalog.Indexes)]);
+
+        IEnumerable<string> PathsOf(IEnumerable<TableIndex> indexes) => indexes.SelectMany(catalog.PathsOf);
     }
 
     private long Revision => _catalog.Revision + 1;
@@ -72,7 +69,9 @@ internal sealed class CatalogMerge
             _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
         foreach (var index in added.Where(index => index.IsUnique))
             CheckUnique(index, root.Find(index.Table)!);
-        foreach (var index in _catalog.Indexes.Where(index => index.IsUnique))
+        // A release that adds nothing may be running already, so the index of another must not lock it out.
+        var isKnown = ReferenceEquals(root, _catalog.Root) && added.Count + _newDrops.Count == 0;
+        foreach (var index in _catalog.Indexes.Where(index => index.IsUnique && !isKnown))
             CheckStillWritten(index, root.Find(index.Table)!);
         if (_problems.Count == 0)
             _unexplained.ForEach(CheckLeftOver);
@@ -82,7 +81,7 @@ internal sealed class CatalogMerge
         // An old backup may never have had the name. But beside a name that is left over, it is a typing error.
         foreach (var drop in _newDrops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
             _problems.Add($"{drop} names nothing that is stored. This release lacks {_unexplained[0]}.");
-        return ReferenceEquals(root, _catalog.Root) && added.Count + _newDrops.Count == 0 && _catalog.Revision > 0
+        return isKnown && _catalog.Revision > 0
             ? _catalog
             : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
             {
@@ -142,6 +141,9 @@ internal sealed class CatalogMerge
             return Refuse(stored, path, $"is stored without a subclass, so it cannot be abstract. {Instead(isKey)}");
         if (MovedElement(stored, own) is { } moved)
             return Refuse(stored, path, $"is a tuple, which is stored by position. Move {moved} back.");
+        // A release may lack a part of what only others search by, because the catalog completes its rows.
+        isKey |= stored.Kind == ShapeKind.Record && own.Parts.Any(part => stored.Find(part.Name, part.IsChoice) is null)
+            && _indexed.Any(column => TableCatalog.IsWithin(path, column));
         if (isKey && stored.Kind == ShapeKind.Record && NamesOf(stored) != NamesOf(own))
             return Refuse(
                 stored, path,

@@ -64,6 +64,13 @@ internal sealed record TableCatalog(
     public IEnumerable<string> PathsOf(string table, string column) =>
         VariantsOf(Root.Find(table)).Select(variant => $"{variant.PathIn(table)}.{column}");
 
+    /// <summary>The same for all properties of an index.</summary>
+    public IEnumerable<string> PathsOf(TableIndex index) => index.Columns.SelectMany(one => PathsOf(index.Table, one));
+
+    /// <summary>Whether a path names a property, or a part of it.</summary>
+    public static bool IsWithin(string path, string property) =>
+        $"{path}.".StartsWith($"{property}.", StringComparison.Ordinal);
+
     public ReadOnlyMemory<byte> Write() => Root
         .WriteTo(new CompactWriter().Number(Revision).Number(Version).Number(CompleteVersion)
             .Number(ActivatedAt).Number(LastId))
@@ -94,7 +101,7 @@ internal sealed record TableCatalog(
     {
         var dropped = steps.Where(step => step.Kind == StepKind.Drop).Select(step => step.Path).ToHashSet();
         var indexes = Indexes.Where(index => !dropped.Contains(index.Table)
-            && !dropped.Overlaps(index.Columns.SelectMany(column => PathsOf(index.Table, column))));
+            && !PathsOf(index).Any(column => dropped.Any(path => IsWithin(path, column))));
         return Next(Without(Root, ""), indexes) with
         {
             Version = version,

@@ -33,7 +33,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             if (gone.Bytes is not null)
                 tables.Rows.Put(EntryOf(gone.Bytes));
             if (Add(index, added, next ?? default) is { } problem && build is null or { Problems.IsEmpty: true })
-                throw tables.Fail(new($"the index {index.Name} refuses the row: {problem}"));
+                throw tables.Fail(Refusal(index, problem));
         }
     }
 
@@ -55,6 +55,18 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         }
 
         return hasNull && columns.Length == 1 ? default : new(to.Written.ToArray(), hasNull, hasUnnamed);
+    }
+
+    /// <summary>A release that lacks one of the properties has not chosen its value, so another may succeed.</summary>
+    private CommandFailedException Refusal(TableIndex index, string problem)
+    {
+        var (own, reason) =
+            (tables.Binding.Schema.Root.Find(index.Table), $"the index {index.Name} refuses the row: {problem}");
+        return index.Columns.FirstOrDefault(name => TableCatalog.ColumnOf(own, name) is null) is { } lacking
+            ? TableFailure.NeedsUpgrade(
+                $"{reason}. The leader's release lacks {lacking}: deploy one that has it, or drop the index with "
+                + "raft tables --drop-index")
+            : new(reason);
     }
 
     private JsonElement? JsonOf(TableRow? row) => row is { } known ? StoredJson.Parse(table.Complete(known)) : null;

@@ -45,13 +45,10 @@ internal sealed class TableAccess(
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
-        // The fill may have passed this key already.
-        foreach (var job in tables.Jobs)
-        {
-            if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill && fill.Table == this
-                && tables.Rows.Find(name) is { } written && MayFill(tables, written, fill))
-                Fill(tables, written, fill);
-        }
+        // The running fill may have passed this key already. Later ones may need its results, and pass all rows then.
+        if (TableJob.RunningFill(tables.Jobs) is { } job && release.Fills[(job.Version, job.Subject)] is var fill
+            && fill.Table == this && tables.Rows.Find(name) is { } written && MayFill(tables, written, fill))
+            Fill(tables, written, fill);
     }
 
     public bool Remove(object key)

@@ -21,8 +21,8 @@ internal sealed class BlockedTimers
     {
         if (cause.Cause == EntryCause.Postponed && (_timer?.Name ?? cause.Timer) == cause.Timer)
         {
-            // The build of an index ends by itself, or is a problem of its own.
-            if (_timer is null || state.Jobs.Any(job => job.Kind == JobKind.Build))
+            // The build of an index ends by itself.
+            if (_timer is null || state.Jobs.Any(job => job is { Kind: JobKind.Build, IsStuck: false }))
                 _sinceMs = clockMs;
             _timer = state.Work.TimerOf(cause.Timer);
             Symptom = clockMs - _sinceMs < UsualWaitMs ? null

@@ -29,7 +29,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     public static void NoteCompleteVersion(TableTransaction tables)
     {
         var catalog = tables.Catalog;
-        var complete = tables.Jobs.FirstOrDefault(job => job.Kind == JobKind.Fill)?.Version - 1 ?? catalog.Version;
+        var complete = TableJob.RunningFill(tables.Jobs)?.Version - 1 ?? catalog.Version;
         if (complete != catalog.CompleteVersion)
             tables.SetCatalog(catalog.Next(catalog.Root, catalog.Indexes) with { CompleteVersion = complete });
     }

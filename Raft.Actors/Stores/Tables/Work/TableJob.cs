@@ -37,11 +37,14 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public bool IsStuck => RetryMs != 0;
 
-    /// <summary>The job that takes the next step, or null. A fill may need the values of an earlier one.</summary>
+    /// <summary>The job that takes the next step, or null.</summary>
     public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs) => jobs.IsEmpty ? null : jobs
-        .Where(job => job.RetryMs <= clockMs
-            && (job.Kind != JobKind.Fill || ReferenceEquals(job, jobs.First(one => one.Kind == JobKind.Fill))))
+        .Where(job => job.RetryMs <= clockMs && (job.Kind != JobKind.Fill || ReferenceEquals(job, RunningFill(jobs))))
         .MinBy(job => job.Kind);
+
+    /// <summary>Fills run one after the other, because one may need the values of an earlier one.</summary>
+    public static TableJob? RunningFill(ImmutableArray<TableJob> jobs) =>
+        jobs.FirstOrDefault(job => job.Kind == JobKind.Fill);
 
     public static ImmutableArray<TableJob> ReadAll(ReadOnlyMemory<byte> bytes)
     {

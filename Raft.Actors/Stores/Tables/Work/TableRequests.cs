@@ -45,6 +45,8 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         var (next, mismatch) = CatalogMerge.Of(Catalog, schema);
         if (mismatch is not null)
             throw new CommandFailedException($"this release would misread the tables: {mismatch}");
+        if (tables.Binding.Fit == TableFit.Fits && CatalogMerge.Of(next, Schema).Mismatch is { } lockedOut)
+            throw new CommandFailedException($"this release would lock out that of the leader, for which {lockedOut}");
         tables.SetCatalog(next);
         return "a release declares its tables";
     }

@@ -144,8 +144,59 @@ public sealed class TableEditSpecs : TableBench
 
         Do(() => old.Set(3, new(3)));
 
-        Assert.Contains("items:Tenant,Net:unique", Fails(() => Do(() => old.Set(4, new(1)))));
+        Assert.Contains("items:Tenant,Net:unique", NeedsUpgrade(() => Do(() => old.Set(4, new(1)))));
     }
+
+    [Fact]
+    public void A_unique_index_that_a_rollback_brings_back_locks_out_no_release_and_can_be_dropped()
+    {
+        Deploy<Numbered>();
+        Deploy<Plain>((release, _) => release.DropsWith("items.Code", 0));
+        Deploy<Coded>();
+        var items = Deploy<Plain>((release, _) => release.DropsWith("items.Code", 0));
+
+        Assert.Contains("--drop-index", NeedsUpgrade(() => Load(items, 2, key => new(key))));
+        Request(TableRequestKind.DropIndex, "items:Code:unique");
+        Load(items, 2, key => new(key));
+    }
+
+    [Fact]
+    public void An_old_release_maintains_the_index_on_a_record_that_has_grown_and_a_drop_in_it_ends_the_index()
+    {
+        Deploy<Bare>();
+        Deploy<Inner>();
+        Deploy<Searched>();
+        Load(Deploy<Bare>(), 2, key => new(new(key)));
+        var items = Deploy<Searched>();
+        Assert.Equal([2], Keys(() => items.Seek(row => row.Line).At(new(2))));
+
+        Deploy<Bare>((release, _) => release.Drops("items.Line.Vat"));
+        Activate();
+        Assert.Empty(Engine.Summarize().Single().Indexes);
+    }
+
+    [Fact]
+    public void A_row_that_is_set_meanwhile_gets_a_later_fill_only_after_the_earlier_one()
+    {
+        RaftTable<int, Widened> rates = null!;
+        Load(Deploy<Widened>((release, _) => release.Has<int, Widened>("rates")), 1, _ => new(7));
+        Deploy<Widened>((release, items) =>
+        {
+            release.Fills(items, row => row.Amount, (_, row) => row.Net);
+            rates = release.Has<int, Widened>("rates");
+            release.Fills(rates, row => row.Amount, (_, row) => row.Amount ?? items[1].Amount ?? 19);
+        });
+        Activate();
+
+        Do(() => rates.Set(1, new(0)));
+        FinishChores();
+
+        Assert.Equal(7, Read(() => rates[1].Amount));
+    }
+
+    [Fact]
+    public void A_machine_without_tables_refuses_the_attribute_that_it_would_ignore() =>
+        Assert.Contains("Pay has [RaftOnce]", Assert.Throws<InvalidOperationException>(() => new InMemory()).Message);
 
     private RaftTable<int, Widened> DeployFill(bool overwrite) =>
         Deploy<Widened>((release, items) => release.Fills(items, row => row.Amount, (_, row) => row.Net, overwrite));
@@ -178,6 +229,16 @@ public sealed class TableEditSpecs : TableBench
     private sealed record Coded(int Net, [RaftIndex(Unique = true)] int Code);
 
     private sealed record Outer(Plain Line, int Vat = 19);
+
+    private sealed class InMemory : RaftMachine<int>
+    {
+        public InMemory()
+            : base(0) => Command((Pay _) => new Plain(0));
+    }
+
+    private sealed record Numbered(int Net, int Code);
+
+    private sealed record Searched([RaftIndex] Taxed Line);
 
     private sealed record Bare(Plain Line);
 

@@ -11,7 +11,7 @@ namespace Raft.Actors.Placement;
 /// <summary>Collects the <see cref="HostFacts"/> from what the nodes show. It sends them no message.</summary>
 internal sealed class OwnShards(ActorSystem system, PlacedSet set)
 {
-    private readonly Dictionary<int, Task> _declarations = [];
+    private readonly Dictionary<int, TimeSpan> _declareAt = [];
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(system);
     private readonly string[] _names =
         [.. ShardPlace.All(set.Settings.Set, set.Settings.Shards).Select(one => one.Group)];
@@ -79,8 +79,14 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         if (group.Link.Tables is not { IsDeclared: false } tables
             || group.Own.Location is not { IsElsewhere: true, IsServed: var isServed })
             return null;
-        if (isServed && tables.Refusal is null && _declarations.GetValueOrDefault(shard)?.IsCompleted != false)
-            _declarations[shard] = TableDeclaration.Send(group.Client, TimeSpan.FromSeconds(10), default);
+        // An activation can end a refusal, so the host keeps asking.
+        var (now, pause) = (group.System.Scheduler.MonotonicClock, TimeSpan.FromSeconds(10));
+        if (isServed && now >= _declareAt.GetValueOrDefault(shard))
+        {
+            _declareAt[shard] = now + pause;
+            _ = TableDeclaration.Send(group.Client, pause, default);
+        }
+
         return tables.Refusal;
     }
 }
