@@ -19,18 +19,18 @@ internal sealed class DefaultSearch(List<Shape> shapes)
 
     /// <summary>Adds a member, with the value that it gets where it is not stored.</summary>
     public void Add(Type owner, Shape member, Func<object, object?> get, object? unset) =>
-        _wanted[(owner, member.Name)] = new(get, unset, $"\"{member.Name}\":{member.Default}");
+        _wanted[(owner, member.Name)] = new(owner, get, unset, $"\"{member.Name}\":{member.Default}");
 
     /// <param name="root">A state or a message, or null.</param>
-    /// <param name="json">Its stored bytes, if they are at hand. They show the values that structs spell out.</param>
+    /// <param name="json">Its stored bytes, if they are at hand. A value that they spell out has not changed.</param>
     public bool FindsIn(object? root, ReadOnlySpan<byte> json)
     {
-        foreach (var ((owner, name), (get, unset, text)) in _wanted)
+        foreach (var (owner, get, unset, text) in _wanted.Values)
         {
-            var spelled = !owner.IsValueType ? 0
-                : json.Count(Encoding.UTF8.GetBytes(text + ",")) + json.Count(Encoding.UTF8.GetBytes(text + "}"));
-            if (ObjectsIn(root).Where(one => one.GetType() == owner && ValueComparer.AreIdentical(get(one), unset)
-                && !StoredDefaults.Of(one).Contains(name)).Skip(spelled).Any())
+            var spelled = json.Count(Encoding.UTF8.GetBytes(text + ","))
+                + json.Count(Encoding.UTF8.GetBytes(text + "}"));
+            if (ObjectsIn(root).Where(one => one.GetType() == owner && ValueComparer.AreIdentical(get(one), unset))
+                .Skip(spelled).Any())
                 return true;
         }
 
@@ -60,5 +60,5 @@ internal sealed class DefaultSearch(List<Shape> shapes)
         }
     }
 
-    private sealed record Wanted(Func<object, object?> Get, object? Unset, string Json);
+    private sealed record Wanted(Type Owner, Func<object, object?> Get, object? Unset, string Json);
 }

@@ -35,7 +35,6 @@ public sealed class EditedDefaultSpecs
     [InlineData(7, false, false)]
     [InlineData(7, false, true)]
     [InlineData(21, true, true)]
-    [InlineData(21, false, true)]
     public void Without_a_value_that_reads_differently_it_only_warns_once(int vat, bool isLater, bool hasSnapshot)
     {
         using var rollout = Billed(new(vat, isLater), hasSnapshot, Stops);
@@ -45,6 +44,16 @@ public sealed class EditedDefaultSpecs
 
         Assert.Empty(AlarmOf(rollout));
         Assert.Single(rollout.Cluster.Log, line => line.Contains(Named, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_stored_value_counts_if_the_next_snapshot_would_omit_it_so_that_a_rollback_would_change_it()
+    {
+        using var rollout = Billed(new(21), hasSnapshot: true, Stops);
+
+        rollout.Deploy(EditedBoth, rollout.Nodes);
+
+        Assert.Contains(Named, AlarmOf(rollout));
     }
 
     [Fact]
