@@ -55,7 +55,9 @@ internal sealed class AnswerRelays(IActorContext node, Func<TimeSpan> clock)
                     _leader = Sender;
                     caller.Tell(message, Self);
                     break;
-                case ClientReturn or ReturnBatch or AnswerPart: caller.Tell(message, Self); break;
+                case ClientReturn or ReturnBatch or AnswerPart:
+                    HostWindows.Of(Context.System).Send(null, caller, message, Self);
+                    break;
                 case FetchPart or ReleaseAnswer when Sender.Equals(caller): _leader.Tell(message, Self); break;
                 default: Unhandled(message); break;
             }

@@ -11,7 +11,7 @@ internal class ListedRoute(
     : GatewayRoute(nodes.Count, setup, actor, timers)
 {
     private readonly SharedMessages<IActorRef, ClientCall> _sent =
-        new((node, calls) => node.Tell(CallBatch.Of(calls), actor.Self));
+        new((node, calls) => HostWindows.Of(actor.System).Send(null, node, CallBatch.Of(calls), actor.Self));
 
     private readonly HashSet<Address> _readsBatches = [];       // the nodes that have shown that they can
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the list
@@ -41,8 +41,10 @@ internal class ListedRoute(
     {
         if (to.IsRemote() && Transport.RefusalOf(call, Actor.Self, to) is { } tooLarge)
             Actor.Self.Tell(new ClientReturn(call.Call, tooLarge), Actor.Self);
-        else if (!to.IsRemote() || !_readsBatches.Contains(to.Path.Address))
+        else if (!to.IsRemote())
             to.Tell(call, Actor.Self);
+        else if (!_readsBatches.Contains(to.Path.Address))
+            HostWindows.Of(Actor.System).Send(null, to, call, Actor.Self);
         else
         {
             // More requests may wait in the mailbox, before this message.

@@ -33,17 +33,26 @@ internal sealed class HostWindows : IExtension
     public static HostWindows Of(ActorSystem system) => Provider.Instance.Apply(system);
 
     /// <summary>Sends a message to a node of a group, or to its caller. One with data may have to wait.</summary>
-    public void Send(string group, IActorRef to, object message, IActorRef sender)
+    /// <remarks>Without a group it goes in no bundle, which only a node's own messages can use.</remarks>
+    public void Send(string? group, IActorRef to, object message, IActorRef sender)
     {
         if (to.IsRemote() && message is PeerEnvelope { Message: AppendEntries or InstallSnapshot }
             or ClientCall or CallBatch or ClientReturn or ReturnBatch or AnswerPart)
             _hosts.GetOrAdd(to.Path.Address, static (address, all) => new(all, address), this)
                 .Send(new(group, to, sender, message is PeerEnvelope), message);
         else
+            Pass(group, to, message, sender);
+    }
+
+    private void Pass(string? group, IActorRef to, object message, IActorRef sender)
+    {
+        if (group is null)
+            to.Tell(message, sender);
+        else
             _bundles.Send(group, to, message, sender);
     }
 
-    private readonly record struct Route(string Group, IActorRef To, IActorRef Sender, bool IsOfLeader = false);
+    private readonly record struct Route(string? Group, IActorRef To, IActorRef Sender, bool IsOfLeader = false);
 
     private sealed class Host
     {
@@ -92,7 +101,7 @@ internal sealed class HostWindows : IExtension
                     if (message is Identify probe)
                         _all._bundles.SendBehind(to, probe, sender);
                     else
-                        _all._bundles.Send(group, to, message, sender);
+                        _all.Pass(group, to, message, sender);
                 }
                 finally
                 {
