@@ -82,6 +82,9 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
             using var backup = await Take(node!, cancel).ConfigureAwait(false);
             await InBackground(async () =>
             {
+                // The folder may be on the disk of the node's own data.
+                if (node!.Link.Tables is not null)
+                    DiskPlan.CheckWriting(DiskSpace.Beside(path), backup.Snapshot.Snapshot.SizeBytes, 0);
                 await (set?.Add(backup, cancel) ?? backup.WriteTo(file.Stream, null, cancel)).ConfigureAwait(false);
                 return true;
             }).ConfigureAwait(false);

@@ -6,28 +6,29 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal static class DiskPlan
 {
-    /// <summary>The most times the state that a node takes, from <c>./raft measure large-tables</c>.</summary>
+    /// <summary>A node needs at most this many times its state: see <c>./raft measure large-tables</c>.</summary>
     public const int Factor = 6;
 
     /// <summary>The part of that for the state's file and the archive, which a node has at all times.</summary>
     private const int FactorAtRest = 2;
+
+    private const long LeastReserve = 8 << 20;
 
     /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
     public static long FreeAtRest(long stateBytes) => ((Factor - FactorAtRest) * stateBytes) + Reserve(stateBytes);
 
     /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
     /// <exception cref="IOException">There is no room for the rest.</exception>
-    public static void CheckWriting(long? freeBytes, long stateBytes, long writtenBytes) =>
-        Check(freeBytes, Math.Max(0, stateBytes - writtenBytes) + Reserve(stateBytes));
+    public static void CheckWriting(long? freeBytes, long stateBytes, long writtenBytes, bool takesWrites = true) =>
+        Check(freeBytes, Math.Max(0, stateBytes - writtenBytes) + (takesWrites ? Reserve(stateBytes) : LeastReserve));
 
     /// <summary>Refuses a leader's image unless it fits, and also the file that replaces the node's own.</summary>
     /// <exception cref="IOException">There is no room for them.</exception>
     public static void CheckReceiving(long? freeBytes, long imageBytes, long receivedBytes, long ownBytes) => Check(
-        freeBytes,
-        imageBytes - receivedBytes + Math.Max(0, (FactorAtRest * imageBytes) - ownBytes) + Reserve(imageBytes));
+        freeBytes, imageBytes - receivedBytes + Math.Max(0, (imageBytes * 3 / 2) - ownBytes) + LeastReserve);
 
     /// <summary>What writes need meanwhile. A snapshot of scattered rows can put that into SQLite's log.</summary>
-    private static long Reserve(long stateBytes) => (16 << 20) + Math.Min(stateBytes, 1 << 30);
+    private static long Reserve(long stateBytes) => (2 * LeastReserve) + Math.Min(stateBytes, 1 << 30);
 
     private static void Check(long? freeBytes, long neededBytes)
     {

@@ -9,7 +9,7 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class SnapshotHealth(
     INodeState node, IImageStore images, KeptSnapshots kept, SnapshotPace pace, ChangeCommitter changes,
-    WholeImages whole)
+    WholeImages whole, SnapshotInstaller installer)
 {
     // For the snapshot's record, and for the journal while the image is written.
     private const long ReserveBytes = 8 << 20;
@@ -31,6 +31,10 @@ internal sealed class SnapshotHealth(
         }
     }
 
+    /// <summary>The free space that the <see cref="DiskPlan"/> asks for, less what whole images have taken.</summary>
+    private long PlannedBytes => DiskPlan.FreeAtRest(node.Applier.StateBytes) - kept.OlderImageBytes
+        - (whole.Latest?.Snapshot.SizeBytes ?? (whole.Kept is null ? 0 : node.Applier.StateBytes));
+
     /// <param name="isIdle">Whether no snapshot is in progress. One that is has taken some of its room already.</param>
     public IEnumerable<Symptom> Symptoms(bool isIdle)
     {
@@ -50,8 +54,9 @@ internal sealed class SnapshotHealth(
             yield return new(ProblemCode.DiskLow, self, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Its disk has {free >> 20} MiB free, and the next snapshot needs about {(needed >> 20) + 1} MiB."));
-        else if (isIdle && node.HasState && node.Abilities.Tables is not null && whole is { Kept: null, Latest: null }
-            && DiskPlan.FreeAtRest(node.Applier.StateBytes) - kept.OlderImageBytes is var planned && free < planned)
+        else if (installer.Refusal is { } why)
+            yield return new(ProblemCode.DiskLow, self, $"It cannot store the leader's state: {why}.");
+        else if (node.HasState && node.Abilities.Tables is not null && PlannedBytes is var planned && free < planned)
             yield return new(ProblemCode.DiskLow, self, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Its disk has {free >> 20} MiB free, and a backup or a new member may need {planned >> 20} MiB."));

@@ -21,6 +21,9 @@ internal sealed class SnapshotInstaller(
     /// <summary>The number of the image that the node is receiving, or 0.</summary>
     public long Number { get; private set; }
 
+    /// <summary>Why the last part of a leader's tables was not stored, or null.</summary>
+    public string? Refusal { get; private set; }
+
     /// <summary>
     /// Finds the part of an image that arrived before a restart, so that the transfer can continue. Deletes all other
     /// images. This method blocks.
@@ -68,7 +71,7 @@ internal sealed class SnapshotInstaller(
     public void Finish()
     {
         open.Close(_image);
-        (_image, Number) = (null, 0);
+        (_image, Number, Refusal) = (null, 0, null);
         _transfer++;                            // the leader may have repeated the end of the image
     }
 
@@ -94,6 +97,7 @@ internal sealed class SnapshotInstaller(
         thread.Background(() => open.Use(() => Write(number, parts, ownTableBytes)), failure =>
         {
             _isWriting = false;
+            Refusal = ownTableBytes is null ? null : failure?.Message;
             if (transfer == _transfer && failure is not null)
                 _parts.Clear();
             if (_parts.Count > 0)

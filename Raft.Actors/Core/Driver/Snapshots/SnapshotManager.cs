@@ -56,7 +56,7 @@ internal sealed class SnapshotManager
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         _detached = new DetachedBackups(node, thread, images, _numbers, Kept, _callers);
-        _health = new SnapshotHealth(node, images, Kept, _pace, _changes, Whole);
+        _health = new SnapshotHealth(node, images, Kept, _pace, _changes, Whole, _installer);
         Archive = new LogArchive(node, thread, archive, _warnings);
     }
 

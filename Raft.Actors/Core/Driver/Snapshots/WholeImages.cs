@@ -73,10 +73,10 @@ internal sealed class WholeImages(
             return;
         (_isWanted, _writing) = (false, latest);
         var (number, written) = (numbers.Next(), default((long, uint, ReadOnlyMemory<byte>)));
-        var stateBytes = node.Applier.StateBytes;
+        var (stateBytes, takesWrites) = (node.Applier.StateBytes, !IsNeededForMajority);
         Action<long>? checkDisk = node.Abilities.Tables is null
             ? null
-            : done => DiskPlan.CheckWriting(images.MeasureFreeBytes(), stateBytes, done);
+            : done => DiskPlan.CheckWriting(images.MeasureFreeBytes(), stateBytes, done, takesWrites);
         IMachineView? state = null;
         Exception? closed = null;
         try
@@ -131,6 +131,12 @@ internal sealed class WholeImages(
     private bool IsSent => node.Role is Leader leader && leader.Peers.Values.Any(
         follower => follower.Transfer?.Snapshot == _written?.Snapshot && node.Now - follower.AnsweredAt < KeptFor);
 
+    /// <summary>Whether nothing can be committed until a follower has the image.</summary>
+    private bool IsNeededForMajority => node.Role is Leader leader && node.Ledger.Configuration.Voters is var voters
+        && Quorum.Majority(voters.Count) > 1 + leader.Peers.Count(peer => voters.Contains(peer.Key)
+            && peer.Value.Match >= node.Ledger.Log.BaseIndex
+            && peer.Value.Responds(node.Now, node.Settings.Consensus) == true);
+
     private ImageWritten Forget()
     {
         numbers.Delete(_written?.ImageNumber ?? 0);
@@ -152,7 +158,7 @@ internal sealed class WholeImages(
             foreach (var (caller, _) in _backups)
                 caller.Answer(new NoAnswer($"the image of the backup was not written: {failure.Message}"));
             _backups.Clear();
-            return null;
+            return _written is null || IsSent ? null : Forget();        // the next try may need its room
         }
 
         Forget();

@@ -50,7 +50,7 @@ internal sealed class StateFile : IDisposable
             Writer.Run($"BEGIN; {tables}; {HeadTable} COMMIT");
             Writer.Checksums.Begin((int)Writer.Number("PRAGMA page_size"));
             (Position, _stamp) = (Writer.ReadHead()?.Read7BitEncodedInt64() ?? 0, WriteStamp.Read(Writer));
-            (_checkpointed, _knowsAllPages) = (_stamp.Generation, saved is not null || Position == 0);
+            (_checkpointed, _knowsAllPages) = (_stamp.Generation, Position == 0);
             if (saved is not null && !_stamp.Fits(saved, Position, Writer))
                 throw new InvalidDataException("The saved checksums are outdated.");
         }
@@ -144,18 +144,27 @@ internal sealed class StateFile : IDisposable
 
     private static StateFile Open(string path, string tables)
     {
-        try
+        if (CheckedFiles.IsAvailable && SavedChecksums.Read(path) is { } saved)
         {
-            if (CheckedFiles.IsAvailable && SavedChecksums.Read(path) is { } saved)
-                return new(path, tables, saved);
-        }
-        catch (InvalidDataException)
-        {
-            // This proves no damage, because an earlier release may have used the file. The full check decides.
+            // Any release changes the first page when it opens the file. The other checksums are still evidence then.
+            if ((With(saved, false) ?? With(saved with { Pages = [0, .. saved.Pages.Skip(1)] }, true)) is { } file)
+                return file;
         }
 
         DurableFile.Delete(SavedChecksums.PathOf(path));
         return new(path, tables, null);
+
+        StateFile? With(SavedChecksums checksums, bool needsCheck)
+        {
+            try
+            {
+                return new(path, tables, checksums) { _knowsAllPages = !needsCheck };
+            }
+            catch (InvalidDataException)
+            {
+                return null;                    // this proves no damage: an earlier release may have used the file
+            }
+        }
     }
 
     /// <summary>Changes the file, but not its state.</summary>

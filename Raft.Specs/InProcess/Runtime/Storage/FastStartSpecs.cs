@@ -39,6 +39,9 @@ public sealed class FastStartSpecs : IDisposable
             Assert.False(ChecksAll());
             Assert.NotNull(DamagedFileException.In(Record.Exception(() => state(0))));
         }
+
+        AsEarlierRelease(file => file.Run("PRAGMA user_version = 1"));       // changes only the first page
+        Assert.NotNull(DamagedFileException.In(Record.Exception(() => state(0))));
     }
 
     [Theory]

@@ -123,7 +123,7 @@ public sealed class TableClusterSpecs : IDisposable
         var users = new UserTables(_ward, nodes: 1, "raft.snapshot { retain-entries = 0, archive-share = 0 }");
         var (group, learner) = (_ward.Leader.Group(), users.Join(First));
         var (own, other) = (_ward.Leader.ImagesOf(_ward.Group), learner.ImagesOf(_ward.Group));
-        own.FreeBytes = other.FreeBytes = 12 << 20;
+        (own.FreeBytes, other.FreeBytes) = (12 << 20, (8 << 20) + 1);
         users.Send(new Put(1, "ana"));
 
         var refused = Assert.ThrowsAny<Exception>(() => Cluster.Wait(group.Client.Backup(Ward.Limit)));
@@ -136,8 +136,26 @@ public sealed class TableClusterSpecs : IDisposable
         _ = Cluster.Start(() => group.Client.Members.AddVoter(Ward.MemberOf(learner), Ward.Limit));
         _ward.Pass(20);
         Assert.Single(group.Link.Members!.Voters);
+        Assert.Contains(learner.Group().Problems(), one => one.Message(true).Contains("cannot store the leader"));
         other.FreeBytes = 1 << 30;
         Cluster.AdvanceUntil(() => group.Link.Members!.Voters.Count == 2);
+    }
+
+    [Fact]
+    public void The_reserve_for_writes_does_not_hold_back_the_image_that_a_majority_needs()
+    {
+        var users = new UserTables(_ward, hocon: "raft.snapshot { retain-entries = 0, archive-share = 0 }");
+        Cluster.Crash(_ward.Follower);
+        _ward.Pass(10);
+        users.Send(new Put(1, "ana"));
+        Cluster.Wait(_ward.Leader.Group().Client.TakeSnapshot(Ward.Limit));
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 12 << 20;
+        Cluster.Crash(_ward.Running.Single(node => node != _ward.Leader));
+
+        users.Deploy(First, _ward.Follower);
+        _ward.Pass(15);
+
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
     }
 
     [Fact]
