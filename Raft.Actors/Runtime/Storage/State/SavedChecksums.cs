@@ -8,11 +8,12 @@ namespace Raft.Actors.Storage.State;
 /// need not read the state. After a crash, SQLite's log has every page that has changed since.
 /// </summary>
 /// <param name="Generation">That of the last <see cref="WriteStamp"/> in the checkpoint.</param>
+/// <param name="Position">The position of the state.</param>
 /// <param name="PageBytes">The size of a page.</param>
 /// <param name="Pages">The checksums.</param>
-internal sealed record SavedChecksums(long Generation, int PageBytes, uint[] Pages)
+internal sealed record SavedChecksums(long Generation, long Position, int PageBytes, uint[] Pages)
 {
-    private const int Format = 1, HeaderBytes = 20;
+    private const int Format = 1, HeaderBytes = 28;
 
     public static string PathOf(string database) => database + "-pages";
 
@@ -26,7 +27,8 @@ internal sealed record SavedChecksums(long Generation, int PageBytes, uint[] Pag
             return null;
 
         var saved = new SavedChecksums(
-            from.ReadInt64(), from.ReadInt32(), new uint[(bytes.Length - HeaderBytes) / sizeof(uint)]);
+            from.ReadInt64(), from.ReadInt64(), from.ReadInt32(),
+            new uint[(bytes.Length - HeaderBytes) / sizeof(uint)]);
         foreach (ref var page in saved.Pages.AsSpan())
             page = from.ReadUInt32();
         return saved;
@@ -38,6 +40,7 @@ internal sealed record SavedChecksums(long Generation, int PageBytes, uint[] Pag
         using var to = new BinaryWriter(new MemoryStream(bytes) { Position = sizeof(uint) });
         to.Write(Format);
         to.Write(Generation);
+        to.Write(Position);
         to.Write(PageBytes);
         Array.ForEach(Pages, to.Write);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Of(bytes.AsSpan(sizeof(uint))));

@@ -149,6 +149,12 @@ internal sealed class StateFile : IDisposable
             // Any release changes the first page when it opens the file. The other checksums are still evidence then.
             if ((With(saved, false) ?? With(saved with { Pages = [0, .. saved.Pages.Skip(1)] }, true)) is { } file)
                 return file;
+
+            // No release sets a stamp back. At an earlier position, though, the snapshot's changes are written again.
+            using var found = new StateFile(path, tables, null);
+            if (found.Position == saved.Position
+                && found._stamp.Generation is > 0 and var own && own < saved.Generation)
+                throw found.Writer.DamageOf("a page has kept its older content");
         }
 
         DurableFile.Delete(SavedChecksums.PathOf(path));
@@ -195,7 +201,7 @@ internal sealed class StateFile : IDisposable
         var pages = Writer.Checksums.Main;
         _checkpointed = _stamp.Generation;
         if (_knowsAllPages && CheckedFiles.IsAvailable)
-            new SavedChecksums(_checkpointed, pages.PageBytes, pages.ToArray()).Write(_path);
+            new SavedChecksums(_checkpointed, Position, pages.PageBytes, pages.ToArray()).Write(_path);
         Writer.Checksums.NeedLog = false;
         Writer.Checkpoint();
     }

@@ -8,7 +8,7 @@ internal static class PendingWorkRows
 {
     /// <summary>The rows that lead from one state to another, which has noted what was touched.</summary>
     public static IEnumerable<Row> Between(PendingWork before, PendingWork after) =>
-        ReferenceEquals(before, after) && !after.Touched!.Any() ? [] : Changes(before, after);
+        ReferenceEquals(before, after) && after.Touched!.IsEmpty ? [] : Changes(before, after);
 
     private static IEnumerable<Row> Changes(PendingWork before, PendingWork after)
     {

@@ -89,6 +89,20 @@ public sealed class FastStartSpecs : IDisposable
     }
 
     [Fact]
+    public void An_outdated_stamp_is_damage_and_no_reason_to_discard_the_checksums()
+    {
+        Store(1);
+        Store(2);
+        var old = File.ReadAllBytes(Place);
+        Store(0);
+
+        File.WriteAllBytes(Place, old);
+
+        Assert.NotNull(DamagedFileException.In(Record.Exception(() => Store(0))));
+        Assert.NotNull(SavedChecksums.Read(Place));
+    }
+
+    [Fact]
     public void Checksums_that_are_outdated_or_damaged_only_cause_a_full_check()
     {
         var (list, random) = (SavedChecksums.PathOf(Place), new Random(1));
