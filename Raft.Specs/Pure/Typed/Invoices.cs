@@ -21,9 +21,15 @@ public static class Invoices
 
     public static RaftMachine Discounted() => new Machine<WithDiscount, Bill19>(bill => new(default, bill.Vat, 0.00m));
 
-    [RaftType("invoice-bill")] public sealed record Bill19([Since(2)] int Vat = 19, bool IsLater = false) : IBill;
+    [RaftType("invoice-bill")]
+    public sealed record Bill19([Since(2)] int Vat = 19, bool IsLater = false, Shipping? Shipping = null) : IBill;
 
-    [RaftType("invoice-bill")] public sealed record Bill21([Since(2)] int Vat = 21, bool IsLater = false) : IBill;
+    [RaftType("invoice-bill")]
+    public sealed record Bill21([Since(2)] int Vat = 21, bool IsLater = false, Shipping? Shipping = null) : IBill;
+
+    [RaftType("invoice-archive")] public sealed record Archive : IRaftCommand;
+
+    public sealed record Shipping(int Vat);
 
     public interface IBill : IRaftCommand<int>
     {
@@ -50,7 +56,10 @@ public static class Invoices
         where TBill : IBill
     {
         public Machine(Func<TBill, TInvoice> create)
-            : base(new(default, [])) => Command((TBill bill) =>
+            : base(new(default, []))
+        {
+            Command((Archive _) => { State = State with { All = [] }; });
+            Command((TBill bill) =>
             {
                 if (bill.IsLater)
                     StartTimer("later", TimeSpan.FromDays(1), bill);
@@ -58,5 +67,6 @@ public static class Invoices
                     State = State with { All = State.All.SetItem(State.All.Count, (0, create(bill))) };
                 return State.All.Count;
             });
+        }
     }
 }

@@ -13,7 +13,7 @@ public sealed class MachineShapesSpecs
     [Fact]
     public void It_is_small_and_fits_its_own_release()
     {
-        Assert.InRange(Stored.Length, 1, 300);
+        Assert.InRange(Stored.Length, 1, 400);
         Assert.Null(Invoices.Old().Versions.ChangesSince(Stored));
     }
 

@@ -10,7 +10,7 @@ namespace Raft.Actors.Driver;
 internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
 {
     private Func<ulong>? _stateHash;
-    private Func<bool>? _findsMisread;
+    private Func<bool>? _findsMisread, _findsInSnapshot;
     private long _last;
     private bool _haveRepliesChanged;
 
@@ -54,8 +54,13 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
     }
 
     /// <summary>Compares the types of a machine with those in the digest, if both have any.</summary>
-    public void CompareTypes(MachineAbilities machine) =>
+    public void CompareTypes(MachineAbilities machine)
+    {
         Types = digest.Shapes is { } stored ? (machine.Succession as IDescribedTypes)?.ChangesSince(stored) : null;
+
+        // The replay may use a value of the snapshot, and then remove it.
+        _findsInSnapshot = First > 1 && Types is { Edits: not null } ? Types.Capture([]) : null;
+    }
 
     /// <summary>Whether the witnessed entries are in a log: neither in its snapshot, nor lost by its disk.</summary>
     public bool IsPossibleWith(EntryLog log) => digest.Index >= First && log.TermAt(digest.Index) == digest.Term;
@@ -132,7 +137,8 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
                 commands.Add(entry.Payload);
         }
 
-        _findsMisread = Types.Capture(commands);
+        var (before, after) = (commands.Count > 0 ? _findsInSnapshot : null, Types.Capture(commands));
+        _findsMisread = () => before?.Invoke() == true || after();
     }
 
     private bool HasSameState()

@@ -57,6 +57,28 @@ public sealed class EditedDefaultSpecs
     }
 
     [Fact]
+    public void A_member_of_the_same_name_in_another_type_hides_no_changed_value()
+    {
+        using var rollout = Billed(new(19, IsLater: true, new(Vat: 21)), hasSnapshot: true, Stops);
+
+        rollout.Deploy(EditedCommand, rollout.Nodes);
+
+        Assert.Contains(Named, AlarmOf(rollout));
+    }
+
+    [Fact]
+    public void A_value_of_the_snapshot_counts_although_a_later_command_removes_it()
+    {
+        using var rollout = Billed(new(19), hasSnapshot: true, Stops);
+        rollout.Send(new Archive());
+        rollout.Settle();
+
+        rollout.Deploy(EditedState, rollout.Nodes);
+
+        Assert.Contains(Named, AlarmOf(rollout));
+    }
+
+    [Fact]
     public void A_pending_timer_counts_as_a_stored_value_and_a_new_generation_accepts_the_change()
     {
         using var rollout = Billed(new(19, IsLater: true), hasSnapshot: true, Stops);
