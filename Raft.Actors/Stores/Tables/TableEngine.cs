@@ -25,7 +25,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         (_core, _release, Schema, _applied) = (core, release, schema, TableState.Empty(schema));
         core.Handlers.Host = _handlers = new TableHandlers(core, release, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
-        var declared = schema.Steps.Select(step => $"{step}").Concat(schema.Indexes.Select(index => index.Name));
+        var declared = schema.Indexes.Select(index => index.Name).Append(string.Join(' ', schema.Steps));
         StepsHash = 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
     }
 

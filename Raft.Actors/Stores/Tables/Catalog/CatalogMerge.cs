@@ -56,9 +56,9 @@ internal sealed class CatalogMerge
                 + "completed. Deploy the release that has them, activate it, and wait for its fills.";
         var done = _catalog.Steps.ToLookup(step => step.Version, step => $"{step}");
         return _schema.Steps.GroupBy(step => step.Version, step => $"{step}")
-            .FirstOrDefault(own => done.Contains(own.Key) && !own.ToHashSet().SetEquals(done[own.Key])) is { } other
-            ? $"Version {other.Key} was activated with {string.Join(", ", done[other.Key])}. Keep exactly these, and "
-                + $"give new steps the version {active + 1}."
+            .FirstOrDefault(own => done.Contains(own.Key) && !own.SequenceEqual(done[own.Key])) is { } other
+            ? $"Version {other.Key} was activated with {string.Join(", ", done[other.Key])}. Keep exactly these, in "
+                + $"this order, and give new steps the version {active + 1}."
             : null;
     }
 
@@ -73,6 +73,8 @@ internal sealed class CatalogMerge
         var isKnown = ReferenceEquals(root, _catalog.Root) && added.Count + _newDrops.Count == 0;
         foreach (var index in _catalog.Indexes.Where(index => index.IsUnique && !isKnown))
             CheckStillWritten(index, root.Find(index.Table)!);
+        foreach (var index in _catalog.Indexes.Concat(added).Where(_ => !isKnown))
+            CheckOneLayout(index, root.Find(index.Table)!);
         if (_problems.Count == 0)
             _unexplained.ForEach(CheckLeftOver);
         if (_catalog.Indexes.Length + added.Count > TableLimits.Indexes)
@@ -100,6 +102,21 @@ internal sealed class CatalogMerge
                 + $"have the value {first.Default}. " + (first.DefaultSince == Revision
                     ? "Use a nullable property with = null."
                     : "That default is stored now, so first give each row its own value with a Fill."));
+    }
+
+    /// <summary>A subclass that is no longer declared keeps the form that an inherited property had then.</summary>
+    private void CheckOneLayout(TableIndex index, Shape table)
+    {
+        foreach (var name in index.Columns)
+        {
+            var forms = TableCatalog.VariantsOf(table).Where(variant => variant.Find(name) is not null)
+                .DistinctBy(variant => TableCatalog.LayoutOf(variant.Find(name))).ToList();
+            if (forms is [var one, var other, ..])
+                _problems.Add(
+                    $"The index {index.Name} needs one form of {name}, but those of '{one.PathIn(index.Table)}' and "
+                    + $"'{other.PathIn(index.Table)}' differ. First deploy a release that declares both subclasses, "
+                    + "or index another property.");
+        }
     }
 
     private void CheckStillWritten(TableIndex index, Shape table)

@@ -60,6 +60,10 @@ internal sealed record TableCatalog(
     public static Shape? ColumnOf(Shape? table, string name) =>
         VariantsOf(table).Select(variant => variant.Find(name)).FirstOrDefault(found => found is not null);
 
+    /// <summary>What decides the bytes of a property in an index. New enum members do not.</summary>
+    public static string LayoutOf(Shape? column) => string.Join(
+        ' ', column?.Flatten().Where(part => !part.IsChoice).Select(part => $"{part.Name}:{part.Type}") ?? []);
+
     /// <summary>The paths of a table's property in all forms of its rows.</summary>
     public IEnumerable<string> PathsOf(string table, string column) =>
         VariantsOf(Root.Find(table)).Select(variant => $"{variant.PathIn(table)}.{column}");

@@ -33,7 +33,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             if (gone.Bytes is not null)
                 tables.Rows.Put(EntryOf(gone.Bytes));
             if (Add(index, added, next ?? default) is { } problem && build is null or { Problems.IsEmpty: true })
-                throw tables.Fail(Refusal(index, problem));
+                throw tables.Fail(Refusal(index, columns, problem));
         }
     }
 
@@ -58,14 +58,16 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     }
 
     /// <summary>A release that lacks one of the properties has not chosen its value, so another may succeed.</summary>
-    private CommandFailedException Refusal(TableIndex index, string problem)
+    private CommandFailedException Refusal(TableIndex index, Shape[] columns, string problem)
     {
         var (own, reason) =
             (tables.Binding.Schema.Root.Find(index.Table), $"the index {index.Name} refuses the row: {problem}");
-        return index.Columns.FirstOrDefault(name => TableCatalog.ColumnOf(own, name) is null) is { } lacking
+        var lacking = columns.FirstOrDefault(
+            column => TableCatalog.LayoutOf(column) != TableCatalog.LayoutOf(TableCatalog.ColumnOf(own, column.Name)));
+        return lacking is not null
             ? TableFailure.NeedsUpgrade(
-                $"{reason}. The leader's release lacks {lacking}: deploy one that has it, or drop the index with "
-                + "raft tables --drop-index")
+                $"{reason}. The leader's release lacks {lacking.Name} or a part of it: deploy one that has it, or "
+                + "drop the index with raft tables --drop-index")
             : new(reason);
     }
 

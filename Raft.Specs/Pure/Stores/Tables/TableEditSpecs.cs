@@ -166,7 +166,9 @@ public sealed class TableEditSpecs : TableBench
         Deploy<Bare>();
         Deploy<Inner>();
         Deploy<Searched>();
-        Load(Deploy<Bare>(), 2, key => new(new(key)));
+        var old = Deploy<Bare>();
+        Load(old, 2, key => new(new(key)));
+        NeedsUpgrade(() => Do(() => old.Set(3, new(new(1)))));
         var items = Deploy<Searched>();
         Assert.Equal([2], Keys(() => items.Seek(row => row.Line).At(new(2))));
 
@@ -192,6 +194,29 @@ public sealed class TableEditSpecs : TableBench
         FinishChores();
 
         Assert.Equal(7, Read(() => rates[1].Amount));
+    }
+
+    [Fact]
+    public void An_index_is_refused_if_a_removed_subclass_has_an_older_form_of_its_property()
+    {
+        Deploy<Sale>();
+
+        Refuses<TaxedSale, SearchedSale>("'items(old)'", _ => { });
+    }
+
+    [Fact]
+    public void A_release_cannot_reorder_the_fills_that_are_activated()
+    {
+        Deploy(release => _ = (release.Has<int, Widened>("a"), release.Has<int, Widened>("b")));
+        DeployFills("a", "b");
+        Activate();
+
+        DeployFills("b", "a");
+
+        Assert.Contains("in this order", Engine.Mismatch);
+
+        void DeployFills(params string[] tables) => Deploy(release => Array.ForEach(
+            tables, name => release.Fills(release.Has<int, Widened>(name), row => row.Amount, (_, row) => row.Net)));
     }
 
     [Fact]
@@ -238,7 +263,21 @@ public sealed class TableEditSpecs : TableBench
 
     private sealed record Numbered(int Net, int Code);
 
-    private sealed record Searched([RaftIndex] Taxed Line);
+    private sealed record Searched([RaftIndex(Unique = true)] Taxed Line);
+
+    private abstract record Sale(Plain Line);
+
+    [RaftType("old")] private sealed record OldSale(Plain Line) : Sale(Line);
+
+    [RaftType("new")] private sealed record NewSale(Plain Line) : Sale(Line);
+
+    private abstract record TaxedSale(Taxed Line);
+
+    [RaftType("new")] private sealed record NewTaxedSale(Taxed Line) : TaxedSale(Line);
+
+    private abstract record SearchedSale([RaftIndex] Taxed Line);
+
+    [RaftType("new")] private sealed record NewSearchedSale(Taxed Line) : SearchedSale(Line);
 
     private sealed record Bare(Plain Line);
 
