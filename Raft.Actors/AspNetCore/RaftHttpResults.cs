@@ -32,8 +32,9 @@ public static class RaftHttpResults
             CommandAnswer.Committed => reply is null or RaftDone ? Results.NoContent() : Results.Ok(reply),
             CommandAnswer.Failed failed => Problem(Status409Conflict, failed.Reason),
             CommandAnswer.Refused refused => Problem(Status400BadRequest, refused.Reason),
-            _ when RaftRequestException.MayApply(outcome) => Problem(Status504GatewayTimeout, $"{outcome}"),
-            _ => Problem(Status503ServiceUnavailable, $"{outcome}"),
+            _ when RaftRequestException.MayApply(outcome) =>
+                Problem(Status504GatewayTimeout, $"The command may have been applied: {outcome}"),
+            _ => Problem(Status503ServiceUnavailable, $"The command was not applied: {outcome}"),
         };
     }
 

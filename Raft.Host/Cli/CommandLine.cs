@@ -98,7 +98,7 @@ public static class CommandLine
         ("Change the cluster",
             [new AddVerb(), new PromoteVerb(), new RemoveVerb(), new TransferVerb(), new ActivateVerb()]),
         ("Run nodes", [new InitVerb(), new NodeVerb(), new BootstrapVerb(), new SnapshotVerb()]),
-        ("Operate a RaftMachine", [new FailuresVerb(), new ClockVerb(), new TablesVerb(), new ExportVerb()]),
+        ("Operate your state machine", [new FailuresVerb(), new ClockVerb(), new TablesVerb(), new ExportVerb()]),
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
         ("Save and repair", [
             new BackupVerb(), new VerifyVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb(),
