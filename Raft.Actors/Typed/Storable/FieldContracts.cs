@@ -47,6 +47,8 @@ internal sealed class FieldContracts : JsonConverterFactory
             else if (version > 1)
                 throw new InvalidOperationException(
                     $"{contract.Type.Name}.{member.Name} has [Since], so it needs a constant default for older data");
+            if (version > 1)
+                member.Set = SpelledDefaults.Watch(field.SetValue, member.Name, unset);
             member.ShouldSerialize = (_, value) => version == 1 || IsSet(value, unset, version);
             JsonContracts.WatchValues(contract, member);
         }

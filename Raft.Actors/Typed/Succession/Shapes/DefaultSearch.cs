@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Collections.Immutable;
-using System.Text;
 
 namespace Raft.Actors.Machines;
 
@@ -17,28 +16,19 @@ internal sealed class DefaultSearch(List<Shape> shapes)
             .Select(part => part.Source),
     ];
 
-    private readonly HashSet<(Type?, string)> _members =
-        [.. from root in shapes from type in root.Flatten() from part in type.Parts select (type.Source, part.Name)];
-
     /// <summary>Adds a member, with the value that it gets where it is not stored.</summary>
     public void Add(Type owner, Shape member, Func<object, object?> get, object? unset) =>
-        _wanted[(owner, member.Name)] = new(get, unset, $"\"{member.Name}\":{member.Default}");
+        _wanted[(owner, member.Name)] = new(get, unset);
 
-    /// <param name="root">A state or a message, or null.</param>
-    /// <param name="json">Its stored bytes, if they are at hand. A value that they spell out has not changed.</param>
-    public bool FindsIn(object? root, ReadOnlySpan<byte> json)
+    /// <param name="read">Returns a state, or reads a message. A value that its JSON spells out is unchanged.</param>
+    public bool FindsIn(Func<object?> read)
     {
-        foreach (var ((owner, name), (get, unset, text)) in _wanted)
+        var (root, spelled) = SpelledDefaults.In(read);
+        foreach (var (member, (get, unset)) in _wanted)
         {
-            var spelled = json.Count(Encoding.UTF8.GetBytes(text + ","))
-                + json.Count(Encoding.UTF8.GetBytes(text + "}"));
-
-            // The text does not say whose member it is, so it may be from any other object with that name.
-            if (spelled > 0)
-                spelled -= ObjectsIn(root)
-                    .Count(one => one.GetType() != owner && _members.Contains((one.GetType(), name)));
-            if (ObjectsIn(root).Where(one => one.GetType() == owner && ValueComparer.AreIdentical(get(one), unset))
-                .Skip(spelled).Any())
+            if (ObjectsIn(root)
+                .Where(one => one.GetType() == member.Owner && ValueComparer.AreIdentical(get(one), unset))
+                .Skip(spelled.Count(one => one == member)).Any())
                 return true;
         }
 
@@ -68,5 +58,5 @@ internal sealed class DefaultSearch(List<Shape> shapes)
         }
     }
 
-    private sealed record Wanted(Func<object, object?> Get, object? Unset, string Json);
+    private sealed record Wanted(Func<object, object?> Get, object? Unset);
 }

@@ -38,9 +38,9 @@ internal sealed class ShapeChanges : ITypeChanges
         var readers = _versions.All.Select(one => one.Core.Handlers)
             .SelectMany(all => all.All.Where(one => one.Kind != MessageKind.Query), (all, one) => (all.Bytes, one))
             .ToLookup(reader => reader.one.Name, reader => (reader.Bytes, reader.one.Type));
-        return () => _search.FindsIn(state, default)
+        return () => _search.FindsIn(() => state)
             || messages.Any(message => readers[TypedBytes.NameIn(message) ?? ""]
-                .Any(reader => _search.FindsIn(reader.Bytes.ReadStored(message, reader.Type).Value, message.Span)));
+                .Any(reader => _search.FindsIn(() => reader.Bytes.ReadStored(message, reader.Type).Value)));
     }
 
     private static string? Some(List<string> found, string separator) => found.Count == 0 ? null

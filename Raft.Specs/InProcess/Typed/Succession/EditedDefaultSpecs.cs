@@ -37,7 +37,7 @@ public sealed class EditedDefaultSpecs
     [InlineData(21, true, true)]
     public void Without_a_value_that_reads_differently_it_only_warns_once(int vat, bool isLater, bool hasSnapshot)
     {
-        using var rollout = Billed(new(vat, isLater), hasSnapshot, Stops);
+        using var rollout = Billed(new(vat, isLater, new(Vat: 7)), hasSnapshot, Stops);
 
         rollout.Deploy(EditedBoth, rollout.Nodes);
         rollout.Deploy(EditedBoth, rollout.Nodes);
