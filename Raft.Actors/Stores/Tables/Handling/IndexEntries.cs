@@ -62,13 +62,14 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     {
         var (own, reason) =
             (tables.Binding.Schema.Root.Find(index.Table), $"the index {index.Name} refuses the row: {problem}");
-        var lacking = columns.FirstOrDefault(
-            column => TableCatalog.LayoutOf(column) != TableCatalog.LayoutOf(TableCatalog.ColumnOf(own, column.Name)));
+        var lacking = columns.FirstOrDefault(one => PartsOf(one) != PartsOf(TableCatalog.ColumnOf(own, one.Name)));
         return lacking is not null
             ? TableFailure.NeedsUpgrade(
                 $"{reason}. The leader's release lacks {lacking.Name} or a part of it: deploy one that has it, or "
                 + "drop the index with raft tables --drop-index")
             : new(reason);
+
+        static int? PartsOf(Shape? column) => column?.Flatten().Count(part => !part.IsChoice);
     }
 
     private JsonElement? JsonOf(TableRow? row) => row is { } known ? StoredJson.Parse(table.Complete(known)) : null;
