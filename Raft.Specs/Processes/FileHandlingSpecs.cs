@@ -59,6 +59,9 @@ public sealed class FileHandlingSpecs
         Assert.Contains(true, Directory.GetFiles(folder, stateFile, SearchOption.AllDirectories)
             .Select(file => OpenFile.TryFlip(file, Needle)).ToList());
 
+        // With the checksums of its pages, the start would notice that, and load the leader's image again.
+        Array.ForEach(Directory.GetFiles(folder, "*-pages", SearchOption.AllDirectories), File.Delete);
+
         cluster.Start(follower);
 
         await cluster.Until("the damaged file is aside", () => Task.FromResult(

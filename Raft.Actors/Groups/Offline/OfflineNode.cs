@@ -10,6 +10,7 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Storage;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Offline;
 
@@ -264,7 +265,9 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         if (!isNeeded || !Directory.Exists(state))
             return copy;
         OwnFile.MakeFolder(copy);
-        foreach (var file in Directory.GetFiles(state, "*", SearchOption.AllDirectories))
+        // Without its saved checksums, the copy is verified as a whole.
+        var files = Directory.GetFiles(state, "*", SearchOption.AllDirectories);
+        foreach (var file in files.Except(machine.Abilities.IsBuiltIn ? files.Select(SavedChecksums.PathOf) : []))
         {
             var target = Path.Combine(copy, Path.GetRelativePath(state, file));
             OwnFile.MakeFolder(Path.GetDirectoryName(target)!);

@@ -48,6 +48,8 @@ public sealed class PuritySpecs
         ("TypeChecks.cs", "System.Environment::Get"),               // whether this node refuses a type, or warns
         ("StreamedState.cs", "System.Threading.Thread::"),          // checks an image while it is written
         ("AdminMessages.cs", "System.Threading.Tasks.Task::Run"),   // releases a backup that nobody waits for
+        ("DurableFile.cs", "System.Guid::NewGuid"),                 // names an unfinished file
+        ("DurableFile.cs", "System.DateTime::get_UtcNow"),          // finds an abandoned one
         ("NodeSetup.cs", "System.TimeProvider::get_System"),        // a default, which virtual time replaces
         ("UserView.cs", "System.TimeProvider::Get"),                // expires tokens on this node between entries
     ];

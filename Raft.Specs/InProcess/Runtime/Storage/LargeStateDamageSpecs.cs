@@ -93,12 +93,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
     public async Task A_flipped_bit_in_the_index_of_a_state_on_the_disk_does_not_hide_a_key()
     {
         await WriteAndStop("1KiB", Needle, "1");
-        var file = StateFile();
-        var page = int.Parse(
-            _node.Rows("SELECT rootpage FROM sqlite_master WHERE name = 'sqlite_autoindex_item_1'", file)[0]);
-        var (bytes, start) = (File.ReadAllBytes(file), (page - 1) * 8192);
-        bytes[start + bytes.AsSpan(start, 8192).IndexOf(Encoding.UTF8.GetBytes(Needle)) + 1] ^= 1;
-        File.WriteAllBytes(file, bytes);
+        var file = FlipInIndex();
 
         _node.Start("state-memory = 1KiB");
 
@@ -123,6 +118,36 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
 
         Assert.Equal("1", await _node.Get("x"));
         Assert.False(File.Exists(file));
+    }
+
+    [Fact]
+    public async Task A_start_passes_a_damaged_index_which_a_replay_and_the_first_use_find()
+    {
+        await WriteAndStop("1KiB", Needle, "1");
+        _node.Start("state-memory = 1KiB");
+        await _node.Set("y", "2");
+        await _node.Group.Client.Order(FreeSpace.Instance, DiskNode.MaxWait);
+        await _node.Stop();
+        var file = FlipInIndex();
+
+        using (var machine = new KeyValueMachine())
+            Assert.Contains("is damaged", (await Record.ExceptionAsync(() => _node.Replay(machine)))?.Message);
+        _node.Start("state-memory = 1KiB");
+        await _node.Snapshot();
+        _ = _node.Group.Client.Execute(KeyValues.Put(Needle, "2"), DiskNode.MaxWait);
+
+        await IsRefused(file);
+    }
+
+    private string FlipInIndex()
+    {
+        var file = StateFile();
+        var page = int.Parse(
+            _node.Rows("SELECT rootpage FROM sqlite_master WHERE name = 'sqlite_autoindex_item_1'", file)[0]);
+        var (bytes, start) = (File.ReadAllBytes(file), (page - 1) * 8192);
+        bytes[start + bytes.AsSpan(start, 8192).IndexOf(Encoding.UTF8.GetBytes(Needle)) + 1] ^= 1;
+        File.WriteAllBytes(file, bytes);
+        return file;
     }
 
     private string StateFile() =>
