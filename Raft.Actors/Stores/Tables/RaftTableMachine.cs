@@ -38,6 +38,8 @@ public abstract class RaftTableMachine : RaftMachine, IObjectMachine, IDurableSt
     /// <summary>The constructor must have ended.</summary>
     internal TableEngine Engine => _engine.Value;
 
+    private protected override bool KeepsReceipts => true;
+
     MachineAbilities IStateMachine.Abilities =>
         Engine.Abilities with { PendingWork = new AppliedPendingWork(Versions) };
 

@@ -141,6 +141,9 @@ public abstract class RaftMachine : IObjectMachine
             : throw new InvalidOperationException($"{GetType().Name} can succeed only one class");
     }
 
+    /// <summary>Whether it honours <see cref="RaftOnceAttribute"/>.</summary>
+    private protected virtual bool KeepsReceipts => false;
+
     /// <summary>Registers the handler of a command: <c>Command((Deposit deposit) =&gt; …)</c>.</summary>
     /// <param name="handler">
     /// Returns the reply. Throw a <see cref="CommandFailedException"/> to reject the command.
@@ -150,7 +153,7 @@ public abstract class RaftMachine : IObjectMachine
         where TCommand : IRaftCommand<TReply>
     {
         Core.Handlers.AddCommand(new(typeof(TCommand), typeof(TReply), command => handler((TCommand)command)));
-        if (this is not RaftTableMachine
+        if (!KeepsReceipts
             && StoredRecord.Of(typeof(TCommand)).Members.Any(member => member.Mark<RaftOnceAttribute>() is not null))
             throw new InvalidOperationException(
                 $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "

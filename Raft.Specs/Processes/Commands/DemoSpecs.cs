@@ -73,7 +73,9 @@ public sealed partial class DemoSpecs : IAsyncLifetime
         Assert.Equal(new CliRun(0, "node-1 runs already\n", ""), await Order("resume"));
 
         Assert.Equal(new CliRun(0, "node-1 is paused\n", ""), await Order("pause"));
-        Assert.Equal(3, (await CliRun.Run("get", "ana", "--nodes", Nodes(1), "--timeout", "500ms")).Code);
+        await Wait.For(
+            "the signal has stopped all its threads",
+            () => CliRun.Run("get", "ana", "--nodes", Nodes(1), "--timeout", "500ms"), read => read.Code == 3);
 
         Assert.Equal(new CliRun(0, "node-1 is resumed\n", ""), await Order("resume"));
         Assert.Equal(0, (await Answer("set", "ana", "4", "--nodes", Nodes(1))).Code);

@@ -133,7 +133,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
         using (var machine = new KeyValueMachine())
             Assert.Contains("is damaged", (await Record.ExceptionAsync(() => _node.Replay(machine)))?.Message);
         _node.Start("state-memory = 1KiB");
-        await _node.Snapshot();
+        Assert.IsType<ReadAnswer.Value>(await _node.Group.Client.Barrier(DiskNode.MaxWait));
         _ = _node.Group.Client.Execute(KeyValues.Put(Needle, "2"), DiskNode.MaxWait);
 
         await IsRefused(file);
