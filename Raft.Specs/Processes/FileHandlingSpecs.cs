@@ -55,14 +55,16 @@ public sealed class FileHandlingSpecs
     private static async Task Repair(ProcessCluster cluster, int follower, string stateFile)
     {
         var folder = Path.Combine(cluster.Data, $"node-{follower}");
-        await cluster[follower].Kill();
+
+        // A running node would only write its image again, and a starting one would load its state from the image.
+        var restarts = stateFile == "image-*";
+        if (restarts)
+            await cluster[follower].Kill();
         Assert.Contains(true, Directory.GetFiles(folder, stateFile, SearchOption.AllDirectories)
             .Select(file => OpenFile.TryFlip(file, Needle)).ToList());
 
-        // With the checksums of its pages, the start would notice that, and load the leader's image again.
-        Array.ForEach(Directory.GetFiles(folder, "*-pages", SearchOption.AllDirectories), File.Delete);
-
-        cluster.Start(follower);
+        if (restarts)
+            cluster.Start(follower);
 
         await cluster.Until("the damaged file is aside", () => Task.FromResult(
             Directory.Exists(Path.Combine(folder, "snapshots.db-damaged"))));

@@ -9,7 +9,7 @@ namespace Raft.Actors.Storage.State;
 internal static class StateRecords
 {
     /// <summary>The ids in the table <c>state</c>. Earlier releases read its first row as the head.</summary>
-    public const int Head = 1, Stamp = 2;
+    public const int Head = 1, Stamp = 2, ItemsHash = 3;
 
     private const long ViewCacheBytes = 4 << 20;
 

@@ -20,6 +20,9 @@ internal interface IStoreView : IItems, IDisposable
 /// </summary>
 internal interface IStoreDisk : IStoreView, IStateFile
 {
+    /// <summary>The sum of the hashes of all items, or null if the last commit has not stored it.</summary>
+    ulong? ItemsHash => null;
+
     /// <summary>Writes items of a state that is not whole yet.</summary>
     /// <param name="items">The items.</param>
     void Load(IEnumerable<StoredItem> items);

@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Store.Disk;
@@ -37,6 +38,15 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
 
     public long Position => _file.Position;
 
+    public ulong? ItemsHash
+    {
+        get
+        {
+            using var from = _writer.ReadRecord(StateRecords.ItemsHash);
+            return from?.ReadInt64() == Position ? from.ReadUInt64() : null;
+        }
+    }
+
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <param name="file">The path.</param>
     /// <param name="cacheBytes">The memory for pages that the node reads.</param>
@@ -48,7 +58,12 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     public void Commit(StoreChanges changes) =>
         _file.Commit(changes.Since, changes.Head.Position, () => Write(changes), changes.Head.WriteTo);
 
-    public void VerifyAtStart() => _file.VerifyAtStart(Verify);
+    public void VerifyAtStart() => _file.VerifyAtStart(() =>
+    {
+        Verify();
+        if (ItemsHash is { } hash && hash != FieldHash.Sum(From([]), item => item.Hash()))
+            throw _writer.DamageOf("its items are not those that were written");
+    });
 
     public void Shrink() => _file.Shrink();
 
@@ -63,17 +78,26 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
     private void Write(StoreChanges changes)
     {
         Write(changes.History);
-        Write(changes.Items);
+        var corrected = Write(changes.Items, changes.ItemsHash is null ? ItemsHash : null);
+        if ((changes.ItemsHash ?? corrected) is { } hash)
+            _writer.WriteRecord(StateRecords.ItemsHash, to =>
+            {
+                to.Write(changes.Head.Position);
+                to.Write(hash);
+            });
         using var compact = _writer.Prepare("DELETE FROM history WHERE position < ?");
         compact.Bind(1, changes.Head.Compacted).Execute();
     }
 
-    private void Write(IEnumerable<StoredItem> items)
+    /// <summary>Returns the hash afterwards if it gets the one before. That costs a search for each item.</summary>
+    private ulong? Write(IEnumerable<StoredItem> items, ulong? hash = null)
     {
         using var find = _writer.Prepare(SelectByKey);
         foreach (var change in items)
         {
             var item = change.KeepsValue ? change.Over(Find(find, change.Key)) : change;
+            if (hash is not null)
+                hash += (item.IsDeleted ? 0 : item.Hash()) - (Find(find, item.Key)?.Hash() ?? 0);
             if (item.IsDeleted)
             {
                 _delete.Bind(1, item.Key).Execute();
@@ -84,6 +108,8 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
                 .Bind(5, item.Created).Bind(6, item.Version).Bind(7, item.Lease != 0 ? item.Lease : null)
                 .Bind(8, item.Checksum()).Execute();
         }
+
+        return hash;
     }
 
     private void Write(IEnumerable<ItemChange> history)

@@ -13,6 +13,9 @@ internal sealed record StoreChanges(
     // What follows in a list. Only a store at feature level 4 has items that keep their value.
     private const byte End = 0, Whole = 1, Kept = 2;
 
+    /// <summary>The sum of the hashes of all items afterwards, or null. A snapshot does not have it.</summary>
+    public ulong? ItemsHash { get; init; }
+
     /// <summary>Writes the changes.</summary>
     public void WriteTo(BinaryWriter writer)
     {

@@ -16,6 +16,7 @@ internal sealed partial class VersionedStore : IDisposable
         return new VersionedStore(local, new PresentItems(disk, head.Counts, new ItemPages()), index, history)
         {
             _committed = head.Position,
+            _itemsHash = disk.ItemsHash,
         };
     }
 
@@ -49,7 +50,10 @@ internal sealed partial class VersionedStore : IDisposable
         var head = new StoreHead(
             position, Revision, HasHistory ? Compacted : 0, _replicated,
             HasHistory ? _leases.Capture() : LeaseImage.Empty, counts, _marks);
-        return new StoreChanges(_committed, head, _changes.Slice(first, _changes.Count - first), changed.From([]));
+        return new StoreChanges(_committed, head, _changes.Slice(first, _changes.Count - first), changed.From([]))
+        {
+            ItemsHash = _itemsHash,
+        };
     }
 
     /// <summary>Writes changes to the disk. Another thread than that of the node may do this.</summary>

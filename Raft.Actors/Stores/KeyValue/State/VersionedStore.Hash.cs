@@ -3,8 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Store;
 
 /// <summary>
-/// The hash of the store. It is the sum of the items' hashes, so a change corrects it, and no file has it: a restored
-/// store computes it from the items that it really has.
+/// The hash of the store. It is the sum of the items' hashes, so a change corrects it. No image has it: a restored
+/// store computes it from the items that it really has. Only a state on the disk keeps it, for a fast start.
 /// </summary>
 internal sealed partial class VersionedStore
 {

@@ -30,7 +30,10 @@ public sealed class ForeignResponseSpecs : HttpFixture
     ];
 
     private static readonly string[] OfMachines =
-        ["clock", "clock --reset", "failures", "failures --dismiss", "activate 2", "tables", "tables --drop-index a:B"];
+    [
+        "clock", "clock --reset", "failures", "failures --dismiss", "activate 2", "tables", "tables --drop-index a:B",
+        "export --output FILE",
+    ];
 
     private static IEnumerable<string> All => Looks.Concat(Reads).Concat(Writes).Append("hash");
 

@@ -42,6 +42,8 @@ public sealed class FastStartSpecs : IDisposable
 
         AsEarlierRelease(file => file.Run("PRAGMA user_version = 1"));       // changes only the first page
         Assert.NotNull(DamagedFileException.In(Record.Exception(() => state(0))));
+        File.Delete(SavedChecksums.PathOf(Place));
+        Assert.NotNull(DamagedFileException.In(Record.Exception(() => state(0))));
     }
 
     [Theory]
@@ -76,7 +78,7 @@ public sealed class FastStartSpecs : IDisposable
             file.Checksums.NeedLog = true;
             file.Run("PRAGMA user_version = 1");
             if (what != "recovers")
-                file.Run("INSERT INTO state VALUES (3, 0, 0); DELETE FROM state WHERE id = 3");
+                file.Run("INSERT INTO state VALUES (9, 0, 0); DELETE FROM state WHERE id = 9");
             if (what == "commits")
                 file.WriteRecord(StateRecords.Head, (Changes(3).Head with { Position = 4 }).WriteTo);
             if (what == "shrinks")
@@ -127,7 +129,10 @@ public sealed class FastStartSpecs : IDisposable
     {
         var items = Enumerable.Range(0, Keys)
             .Select(key => StoredItem.Copy([(byte)key], ValueOf(position), 1, 1, 1, 1, 0)).ToArray();
-        return new(position - 1, new StoreHead(position, 1, 0, 0, LeaseImage.Empty, KeyCounts.Of(items)), [], items);
+        return new(position - 1, new StoreHead(position, 1, 0, 0, LeaseImage.Empty, KeyCounts.Of(items)), [], items)
+        {
+            ItemsHash = position == 1 ? FieldHash.Sum(items, item => item.Hash()) : null,   // as after a crash
+        };
     }
 
     /// <summary>Starts, commits a position unless that is 0, and returns the positions that the values have.</summary>
@@ -161,7 +166,7 @@ public sealed class FastStartSpecs : IDisposable
         for (var position = first; position < 3; position++)
             Store(position);
         AsEarlierRelease(file =>
-            file.Run("INSERT INTO state VALUES (3, zeroblob(50000), 0); DELETE FROM state WHERE id = 3"));
+            file.Run("INSERT INTO state VALUES (9, zeroblob(50000), 0); DELETE FROM state WHERE id = 9"));
         var store = SqliteStore.Open(Place, 0);
         store.VerifyAtStart();
         using var view = store.OpenView();

@@ -94,7 +94,7 @@ public sealed class LargeStateDamageSpecs : IAsyncLifetime
     {
         await WriteAndStop("1KiB", Needle, "1");
         var file = FlipInIndex();
-
+        File.Delete(file + "-pages");
         _node.Start("state-memory = 1KiB");
 
         await IsRefused(file);
