@@ -48,7 +48,7 @@ public sealed class OrderServiceSpecs
         await shop.UnderLoad(() => shop.Operate("activate", "2"));
 
         await Wait.For("the fill is complete", () => shop.Operate("status"), status =>
-            status.Output.Contains("Succeeds(2)"));
+            status.Error.Contains("Succeeds(2)"));
         Assert.All((await shop.Stored()).Values, order =>
             Assert.Equal(Day(order["due"]).AddDays(7), Day(order["lastDay"])));
 
