@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Raft.Specs.Tools.Measure;
 
-/// <summary>What some processes and their children have used so far, from Linux's /proc.</summary>
+/// <summary>The CPU time of some processes and their children, and what Linux has written to all disks.</summary>
 internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenBytes)
 {
     private const double TicksPerSecond = 100;
@@ -24,7 +24,7 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
 
     private static ProcessUsage Of(int[] processes)
     {
-        var (ticks, bytes) = (0L, 0L);
+        var ticks = 0L;
         foreach (var folder in Directory.GetDirectories("/proc").Where(one => char.IsAsciiDigit(one[^1])))
         {
             try
@@ -34,7 +34,6 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
                 if (!processes.Any(id => folder == $"/proc/{id}" || id == Number(fields[1])))
                     continue;
                 ticks += fields[11..15].Sum(Number);
-                bytes += Number(File.ReadAllText($"{folder}/io").Split("\nwrite_bytes: ")[1].Split('\n')[0]);
             }
             catch (IOException)
             {
@@ -42,7 +41,9 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
             }
         }
 
-        return new(ticks / TicksPerSecond, bytes);
+        // The count of a process includes all of a large page in the cache, even if only a block of it is written.
+        var kibibytes = Number(File.ReadAllText("/proc/vmstat").Split("\npgpgout ")[1].Split('\n')[0]);
+        return new(ticks / TicksPerSecond, kibibytes << 10);
     }
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
