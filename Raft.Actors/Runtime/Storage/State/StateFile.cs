@@ -150,7 +150,7 @@ internal sealed class StateFile : IDisposable
             if ((With(saved, false) ?? With(saved with { Pages = [0, .. saved.Pages.Skip(1)] }, true)) is { } file)
                 return file;
 
-            // No release sets a stamp back. At an earlier position, though, the snapshot's changes are written again.
+            // No release sets a stamp back. But a file that is whole at an earlier position can still catch up.
             using var found = new StateFile(path, tables, null);
             if (found.Position == saved.Position
                 && found._stamp.Generation is > 0 and var own && own < saved.Generation)
