@@ -83,7 +83,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     private async Task Run(params string[] arguments)
     {
-        await using var raft = HostProcess.Start([.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "1m"]);
+        await using var raft = HostProcess.Start([.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "10m"]);
         Assert.True(await raft.Exit(_client.Timeout) == 0, $"raft {arguments[0]}: {raft.Output}{raft.Error}");
     }
 
