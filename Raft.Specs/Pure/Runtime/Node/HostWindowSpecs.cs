@@ -17,6 +17,31 @@ public sealed class HostWindowSpecs
         Assert.InRange(link.Stored.Sum(), 70, 75);
     }
 
+    [Fact]
+    public void A_batch_that_would_block_the_link_for_seconds_travels_in_parts()
+    {
+        var link = new Link(megabits: 2, tripMs: 2, groups: 4) { EntriesOfBatch = 10 }.Run(seconds: 60);
+
+        Assert.InRange(link.LongestQueueMs, 0, 2000);
+        Assert.All(link.Stored, entries => Assert.InRange(entries, 33, 42));
+    }
+
+    [Fact]
+    public void Entries_that_the_leader_sends_again_replace_those_that_wait()
+    {
+        var (sent, probes) = (new List<long>(), 0L);
+        var window = new HostWindow<string>(
+            (_, one) => sent.AddRange(((AppendEntries)((PeerEnvelope)one).Message).Entries.Select(e => e.Index)),
+            () => ++probes);
+
+        window.Send("leader", Append(0, 100_000, count: 10), default);
+        window.Send("leader", Append(3, 100_000, count: 10), default);
+        for (var second = 1; second < 10; second++)
+            window.Confirmed(probes, TimeSpan.FromSeconds(second));
+
+        Assert.Equal(Enumerable.Range(1, 13).Select(index => (long)index), sent);
+    }
+
     [Theory]
     [InlineData(1000, 1, 1)]
     [InlineData(1000, 150, 1)]
@@ -24,11 +49,12 @@ public sealed class HostWindowSpecs
     [InlineData(100, 600, 4)]
     public void A_fast_link_stays_as_fast_as_without_the_window(int megabits, int tripMs, int groups)
     {
-        var free = new Link(megabits, tripMs, groups) { HasWindow = false }.Run(seconds: 30);
+        var free = new Link(megabits, tripMs, groups) { HasWindow = false, EntriesOfBatch = 10 }.Run(seconds: 30);
 
-        var limited = new Link(megabits, tripMs, groups).Run(seconds: 30);
+        var limited = new Link(megabits, tripMs, groups) { EntriesOfBatch = 10 }.Run(seconds: 30);
 
-        Assert.InRange(limited.Stored.Sum(), 0.93 * free.Stored.Sum(), free.Stored.Sum());
+        // Only the first few round trips are slower, while the budget grows.
+        Assert.InRange(limited.Stored.Sum(), (0.99 - (4 * tripMs / 30_000.0)) * free.Stored.Sum(), free.Stored.Sum());
     }
 
     [Fact]
@@ -77,11 +103,12 @@ public sealed class HostWindowSpecs
         }
     }
 
-    private static PeerEnvelope Append(long after, int bytes, long term = 1)
+    private static PeerEnvelope Append(long after, int bytes, long term = 1, int count = 1)
     {
-        var payload = Link.Batch.AsMemory(0, bytes);
-        var entry = new LogEntry { Index = after + 1, Term = term, Kind = EntryKind.Command, Payload = payload };
-        return new("c", new("a"), 1, new("b"), new AppendEntries(term, after, 1, bytes > 0 ? [entry] : [], 0, 1, 1));
+        var first = new LogEntry { Index = 0, Term = term, Kind = EntryKind.Command };
+        var entries = Enumerable.Range(1, bytes > 0 ? count : 0)
+            .Select(at => first with { Index = after + at, Payload = Link.Batch.AsMemory(0, bytes) });
+        return new("c", new("a"), 1, new("b"), new AppendEntries(term, after, 1, [.. entries], 0, 1, 1));
     }
 
     private sealed class Link(int megabits, int tripMs, int groups)
@@ -95,6 +122,8 @@ public sealed class HostWindowSpecs
         private long _order;
 
         public bool HasWindow { get; init; } = true;
+
+        public int EntriesOfBatch { get; init; } = 1;
 
         public int LosesProbesUntilMs { get; init; }
 
@@ -126,7 +155,11 @@ public sealed class HostWindowSpecs
 
         private void At(double atMs, Action act) => _events.Enqueue(act, (atMs, ++_order));
 
-        private void SendBatch(int group) => Send(group, Append(_sent[group]++, Batch.Length));
+        private void SendBatch(int group)
+        {
+            Send(group, Append(_sent[group], Batch.Length / EntriesOfBatch, count: EntriesOfBatch));
+            _sent[group] += EntriesOfBatch;
+        }
 
         private void Send(int group, PeerEnvelope envelope)
         {
@@ -139,14 +172,14 @@ public sealed class HostWindowSpecs
         private void Transmit(int group, PeerEnvelope envelope)
         {
             var append = (AppendEntries)envelope.Message;
-            _freeAtMs = Math.Max(_freeAtMs, _nowMs) + (append.Entries.Count * 8000.0 / megabits);
+            _freeAtMs = Math.Max(_freeAtMs, _nowMs) + (append.Entries.Count * 8000.0 / EntriesOfBatch / megabits);
             LongestQueueMs = Math.Max(LongestQueueMs, _freeAtMs - _nowMs);
             At(_freeAtMs + tripMs, () =>
             {
                 Assert.Equal(Stored[group], append.PrevLogIndex);       // a follower would refuse a gap
                 (LongestSilenceMs, _heardMs[group]) = (Math.Max(LongestSilenceMs, _nowMs - _heardMs[group]), _nowMs);
                 Stored[group] += append.Entries.Count;
-                if (append.Entries.Count > 0)
+                if (append.Entries.Count > 0 && Stored[group] % EntriesOfBatch == 0)
                     SendBatch(group);
             });
         }

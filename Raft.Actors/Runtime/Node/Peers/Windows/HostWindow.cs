@@ -29,15 +29,12 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, object> send, Func<long>
     /// <summary>Sends or holds a message. A route has either envelopes, or the messages of a client.</summary>
     public void Send(TRoute route, object message, TimeSpan now)
     {
-        var bytes = BytesOf(message);
         if (_lanes.TryGetValue(route, out var lane))
             Hold(route, lane, message, now);
-        else if (bytes == 0 || _budget.HasRoom)
-            Pass(route, message, bytes, now);
-        else
+        else if ((_budget.HasRoom || BytesOf(message) == 0 ? Pass(route, message, now) : message) is { } rest)
         {
-            _lanes[route] = new Lane { Held = { message }, SentAt = now };
-            _turns.Enqueue(route, _place + bytes);
+            _lanes[route] = new Lane { Held = { rest }, SentAt = now };
+            AwaitTurn(route, rest);
         }
 
         ProbeIfDue(now);                        // heartbeats and retries follow, so a lost probe needs no timer
@@ -53,13 +50,15 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, object> send, Func<long>
             (_place, lane.SentAt) = (place, now);
             do
             {
-                Pass(route, lane.Held[0], BytesOf(lane.Held[0]), now);
-                lane.Held.RemoveAt(0);
+                if (Pass(route, lane.Held[0], now) is { } rest)
+                    lane.Held[0] = rest;
+                else
+                    lane.Held.RemoveAt(0);
             }
             while (lane.Held.Count > 0 && BytesOf(lane.Held[0]) == 0);
 
             if (lane.Held.Count > 0)
-                _turns.Enqueue(route, _place + BytesOf(lane.Held[0]));
+                AwaitTurn(route, lane.Held[0]);
             else
                 _lanes.Remove(route);
             ProbeIfDue(now);
@@ -109,7 +108,10 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, object> send, Func<long>
             held.Clear();
         if (message is PeerEnvelope { Message: AppendEntries append } envelope)
         {
-            held.RemoveAll(one => one is PeerEnvelope { Message: AppendEntries { Entries.Count: 0 } });
+            // A leader that goes back in its log sends all later entries again.
+            var again = append.Entries.Count > 0 ? append.PrevLogIndex : long.MaxValue;
+            held.RemoveAll(one => one is PeerEnvelope { Message: AppendEntries earlier }
+                && (earlier.Entries.Count == 0 || earlier.PrevLogIndex >= again));
             if (now - lane.SentAt >= ShortWait)
             {
                 lane.SentAt = now;
@@ -121,12 +123,42 @@ internal sealed class HostWindow<TRoute>(Action<TRoute, object> send, Func<long>
             held.Add(message);
     }
 
-    private void Pass(TRoute route, object message, long bytes, TimeSpan now)
+    private void AwaitTurn(TRoute route, object next) =>
+        _turns.Enqueue(route, _place + BytesOf(Split(next).First));
+
+    /// <summary>Sends a message or its first part. Returns the rest, or null.</summary>
+    private PeerEnvelope? Pass(TRoute route, object message, TimeSpan now)
     {
+        var bytes = BytesOf(message);
         if (_budget.BeginsAnew(bytes, now))
             _budget.Probed(probe(), now);
-        _budget.Sent(bytes);
-        send(route, message);
+        var (first, rest) = bytes > _budget.Bytes ? Split(message) : (message, null);
+        _budget.Sent(rest is null ? bytes : BytesOf(first));
+        send(route, first);
+        return rest;
+    }
+
+    /// <summary>
+    /// A whole batch can block a slow link for seconds. So it ends with the entry that fills the budget, and the other
+    /// entries follow as if the leader had made two batches.
+    /// </summary>
+    private (object First, PeerEnvelope? Later) Split(object message)
+    {
+        if (message is not PeerEnvelope { Message: AppendEntries { Entries: var entries } append } envelope)
+            return (message, null);
+        var count = 0;
+        for (var bytes = 0L; count < entries.Count && bytes < _budget.Bytes; count++)
+            bytes += entries[count].SizeBytes;
+        if (count == entries.Count)
+            return (message, null);
+        var (first, last) = (append with { Entries = [.. entries.Take(count)] }, entries[count - 1]);
+        var later = append with
+        {
+            Entries = [.. entries.Skip(count)],
+            PrevLogIndex = last.Index,
+            PrevLogTerm = last.Term,
+        };
+        return (envelope with { Message = first }, envelope with { Message = later });
     }
 
     private void ProbeIfDue(TimeSpan now)

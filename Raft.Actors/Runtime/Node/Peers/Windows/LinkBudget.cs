@@ -18,6 +18,8 @@ internal sealed class LinkBudget
     private TimeSpan _roundTrip = LongestTrip;
     private TimeSpan? _confirmedAt;
 
+    public long Bytes => _budget;
+
     /// <summary>Whether one more message may leave, whatever its size.</summary>
     public bool HasRoom => _sent - _confirmed < _budget;
 
