@@ -1,7 +1,5 @@
 using Raft.Actors.Client;
-using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 
 namespace Raft.Testing;
 
@@ -25,19 +23,11 @@ public static class RaftCatalog
         foreach (var part in set?.Parts.Select(set.Read) ?? [Backup.Open(file)])
         {
             using (part)
-                Verify(part, release.Engine.Schema);
+            {
+                if (part.Inspect(release.Engine).Mismatch is { } why)
+                    throw new RaftCatalogException($"This release would misread {part.Group ?? "the tables"}. {why}");
+            }
         }
-    }
-
-    private static void Verify(Backup backup, TableSchema schema)
-    {
-        Applier.SkipHead(backup.Image);
-        RowImage<TableHead>.Read(backup.Image, image =>
-        {
-            var catalog = image.Rows.Take(1).FirstOrDefault(row => MetaRows.KindOf(row) == MetaKind.Catalog);
-            if (CatalogMerge.Of(TableCatalog.Read(catalog?.Value ?? default), schema).Mismatch is { } why)
-                throw new RaftCatalogException($"This release would misread {backup.Group ?? "the tables"}. {why}");
-        });
     }
 }
 

@@ -104,6 +104,9 @@ public sealed record RaftVersions(
     /// <summary>For tables: the number of fills that are running. Otherwise null.</summary>
     internal int? Fills { get; init; }
 
+    /// <summary>For tables: the <see cref="ITables.StepsHash"/> of the leader.</summary>
+    internal long StepsHash { get; init; }
+
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
 
@@ -138,7 +141,7 @@ public sealed record RaftVersions(
         if (!from.Complete)
             read = read with { Usable = Version(), Used = Version() };
         if (!from.Complete)
-            read = read with { Fills = Version() };
+            read = read with { Fills = Version(), StepsHash = from.Number() };
         return from.Broken ? null : read;
 
         int Version() => (int)Math.Min(from.Number(), ActivationRequest.MaxVersion);
@@ -150,6 +153,6 @@ public sealed record RaftVersions(
     {
         var to = new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
             .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used);
-        return (Fills is { } running ? to.Number(running) : to).Written;
+        return (Fills is { } running ? to.Number(running).Number(StepsHash) : to).Written;
     }
 }

@@ -47,6 +47,10 @@ internal interface ITables
     /// <summary>Failed indexes and failing fills.</summary>
     IEnumerable<Symptom> Symptoms { get; }
 
+    /// <summary>The active version in a whole image, and why this release cannot use that image or null.</summary>
+    /// <exception cref="InvalidDataException">It is no image of tables.</exception>
+    (int Version, string? Mismatch) Inspect(Stream image);
+
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
     bool HasChore(long clockMs);
 

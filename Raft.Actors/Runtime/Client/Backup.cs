@@ -74,6 +74,14 @@ public sealed class Backup : IDisposable
         return this;
     }
 
+    /// <inheritdoc cref="Machines.ITables.Inspect"/>
+    internal (int Version, string? Mismatch) Inspect(Machines.ITables release)
+    {
+        Image.Position = 0;
+        Driver.Applier.SkipHead(Image);
+        return release.Inspect(Image);
+    }
+
     /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>
     internal void CopyImageTo(Stream target)
     {

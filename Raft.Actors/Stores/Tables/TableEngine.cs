@@ -155,6 +155,15 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
+    public (int Version, string? Mismatch) Inspect(Stream image)
+    {
+        Row? first = null;
+        RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
+        var stored = first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default;
+        var binding = new CatalogBinding(TableCatalog.Read(stored), Schema);
+        return (binding.Declared.Version, binding.Mismatch);
+    }
+
     public bool HasChore(long clockMs)
     {
         if (TableJob.Next(_applied.Jobs, clockMs) is not null)

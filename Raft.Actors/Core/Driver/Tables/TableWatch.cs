@@ -76,12 +76,13 @@ internal sealed class TableWatch(
             return null;
         return new CommandAnswer.NeedsUpgrade(
             $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops, fills and "
-            + "indexes: finish the rollout first", behind);
+            + "indexes: finish the rollout first, and let new members catch up", behind);
     }
 
     /// <summary>The answer to <see cref="RaftVersions.Query"/>.</summary>
     public ReadAnswer.Value Versions() =>
-        new((tables.Versions with { NotUpgraded = NotUpgraded() }).Write(), node.Applier.Position);
+        new((tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash }).Write(),
+            node.Applier.Position);
 
     /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
     public StartTransfer? TurnEnded()

@@ -10,20 +10,36 @@ namespace Raft.Actors.Offline;
 /// <param name="again">Whether to go on although the shard has been restored since the backup was taken.</param>
 internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without, bool again)
 {
+    /// <summary>The level of a log says nothing about the version of tables. Only their catalog has it.</summary>
+    private ITables? Tables => shard.Set!.Shards.Select(one => one.Link.Tables).FirstOrDefault(one => one is not null);
+
     /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
     public string? NoteOn(Backup backup) =>
-        ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
+        Tables is { } tables ? NoteOnTables(backup.Inspect(tables).Version, tables.Versions.Newest)
+        : ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
                 + "If a later one was active, activate it again: until then, the shard refuses its commands."
             : null;
 
     /// <inheritdoc cref="ShardRestoreDriver.Plan"/>
-    public Task<ShardRestorePlan> Plan(Backup backup) => DriverOf(backup).Plan();
+    public async Task<ShardRestorePlan> Plan(Backup backup)
+    {
+        var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
+        return Tables is { } tables && backup.Inspect(tables).Mismatch is { } why
+            ? throw new InvalidDataException(
+                $"the running release would misread the backup, so take another one or change the release. {why}")
+            : plan;
+    }
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
     public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
         DriverOf(backup).Run(plan, timeout);
+
+    private static string? NoteOnTables(int version, int newest) => version < newest
+        ? FormattableString.Invariant($"The backup has version {version} of the tables. If a later one was active, ")
+            + "activate it again at once: until then, the shard's rows lack its fills, and have the dropped values."
+        : null;
 
     private ShardRestoreDriver DriverOf(Backup backup) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,

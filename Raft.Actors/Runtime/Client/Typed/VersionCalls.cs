@@ -44,6 +44,10 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationRequest.MaxVersion);
         var all = (await groups(cancel).ConfigureAwait(false)).ToList();
         var limit = Driver.Activation.TimeLimit + MachineClient.DefaultTimeout;
+        if (all.Count > 1 && !onlyRehearses && RefusalOfTables(
+            version, await Task.WhenAll(all.Select(one => VersionsOf(one, timeout, cancel))).ConfigureAwait(false))
+            is { } refusal)
+            throw new RaftRequestException(refusal);
         // One group rehearses as a part of its activation. Among several, a failure must not come after a success.
         bool[] rounds = onlyRehearses ? [true] : all.Count > 1 ? [true, false] : [false];
         foreach (var (group, isRehearsal) in rounds.SelectMany(_ => all, (round, group) => (group, round)))
@@ -58,6 +62,19 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 case var other: throw new RaftRequestException(other);
             }
         }
+    }
+
+    /// <summary>
+    /// Each shard compares only its own members. Shards that activated different steps could never run one release.
+    /// </summary>
+    private static CommandAnswer.NeedsUpgrade? RefusalOfTables(int version, IEnumerable<RaftVersions> shards)
+    {
+        var waiting = shards.Where(one => one.Fills is not null && one.Active < version).ToList();
+        NodeId[] behind = [.. waiting.SelectMany(one => one.NotUpgraded).Distinct()];
+        var hint = behind is [] ? "" : $" ({string.Join(", ", behind)})";
+        return behind is [] && waiting.DistinctBy(one => one.StepsHash).Count() <= 1 ? null : new(
+            $"not all hosts have shown the same drops, fills and indexes{hint}, so no shard was changed: finish the "
+            + "rollout first, and let the moves of shards end", behind);
     }
 
     private RaftVersions Remember(IReadOnlyList<RaftVersions> all)

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Testing;
@@ -87,6 +89,61 @@ public sealed class PlacedTablesSpecs
             verdict => verdict.Status == HealthLevel.Unhealthy && verdict.Description!.Contains("parcels.Weight"));
     }
 
+    [Fact]
+    public async Task The_restore_of_a_shard_checks_the_catalog_of_its_backup()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
+        await DeployFill(set, release);
+        await set.Online(0, "backup", set.Backup);
+        string[] restore = ["restore", set.Backup, "--group", "bank-1", "--dry-run"];
+
+        var earlier = await set.Raft(restore);
+        release.IsMisnamed = true;
+        await set.Start(3);
+        await using var file = File.OpenRead(set.Backup);
+        var all = SetBackup.Open(file);
+        using var backup = all.Read(all.Parts[0]);
+        var shard = RaftGroups.Get(set.SystemOf(3)).Find("bank-1")!;
+        await Wait.Until("the leader has refused the release", () => shard.Link.Tables?.Refusal is not null);
+        var misread = new ShardRestore(shard, [], again: false);
+
+        Assert.Contains("The backup has version 1 of the tables", earlier.Output + earlier.Error);
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => misread.Plan(backup));
+        Assert.Contains("parcels.Weight", refusal.Message);
+    }
+
+    [Fact]
+    public async Task No_shard_is_activated_while_a_member_of_another_has_other_steps()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        var client = await DeployFill(set, release);
+        release.HasSecondFill = true;
+        await set.Start(3);
+        await set.Settled();
+
+        var refusal = await Assert.ThrowsAsync<RaftRequestException>(() => client.Activate(2));
+
+        Assert.Contains("no shard was changed", refusal.Message);
+        Assert.True(await client.Versions() is { Active: 1, ActiveInSome: 0 });
+    }
+
+    private static async Task<IRaftClient<Parcels>> DeployFill(PlacedHosts set, Release release)
+    {
+        await Write(0);
+        await set.Stop(0, 1, 2);
+        release.HasFill = true;
+        await set.Start(0, 1, 2);
+        await Write(1);
+        await set.Settled();
+        return Client();
+
+        IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+
+        Task Write(int key) => Task.WhenAll(set.Accounts.Select(depot => Client().Send(new Add(depot, key, 1))));
+    }
+
     private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
     {
         Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
@@ -102,6 +159,8 @@ public sealed class PlacedTablesSpecs
     [RaftType("weigh")]
     private sealed record Weigh(string Depot) : IRaftQuery<int>;
 
+    private sealed record Label(int? Size = null, int? Price = null);
+
     private sealed record Parcel(int Weight);
 
     private sealed record IndexedParcel([RaftIndex] int Weight);
@@ -112,6 +171,10 @@ public sealed class PlacedTablesSpecs
         public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
 
         public bool HasIndex { get; set; }
+
+        public bool HasFill { get; set; }
+
+        public bool HasSecondFill { get; set; }
 
         public bool IsMisnamed { get; set; }
 
@@ -128,6 +191,13 @@ public sealed class PlacedTablesSpecs
                 Declare(weight => new MisnamedParcel(weight), _ => 0);
             else
                 Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
+            if (release.HasFill && Table<int, Label>("labels") is var labels)
+            {
+                Fill(2, labels, label => label.Size, (_, _) => 1);
+                if (release.HasSecondFill)
+                    Fill(2, labels, label => label.Price, (_, _) => 1);
+            }
+
             Engine.RowsOfAChore = 0;
             release.Engines.Add(Engine);
         }

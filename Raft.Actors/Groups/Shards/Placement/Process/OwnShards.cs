@@ -57,7 +57,10 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         // A replica that arrives later must not make its host unready while it catches up.
         if (known.IsBlank)
             link.Health.HasCaughtUp = true;
-        var mismatch = link.Serving.Has(Blockers.Incompatible) ? link.Tables?.Mismatch : RefusalOf(group, shard);
+        // The catalog of an abandoned copy no longer changes, so the leader's acceptance overrules it.
+        var mismatch = RefusalOf(group, shard);
+        if (link.Serving.Has(Blockers.Incompatible) && link.Tables is { IsDeclared: false } tables)
+            mismatch = tables.Mismatch;
         return stage == NodeStage.Running
             ? known with
             {
