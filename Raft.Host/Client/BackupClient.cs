@@ -9,7 +9,8 @@ namespace Raft.Host.Client;
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="timeout">The longest time without progress.</param>
-internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
+/// <param name="report">Gets the progress of a long download.</param>
+internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Action<string> report)
 {
     private const int MaxAttempts = 3;
     private const int BufferBytes = 128 * 1024;
@@ -17,6 +18,8 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
 
     /// <summary>The refusal of the versions before 0.1.0, whose download cannot catch up.</summary>
     private const string TakesNoConsistency = "There is no parameter 'consistency' here.";
+
+    private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(15);
 
     /// <summary>Takes one transfer. Returns false if it has broken, and another one may begin.</summary>
     /// <param name="read">Reads the next bytes. It returns 0 at the end, and null if the transfer has broken.</param>
@@ -88,6 +91,12 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
     private async Task<HttpAnswer> Download(
         NodeView node, Uri address, string query, Receiver target, CancellationToken cancel)
     {
+        var received = 0L;
+        await using var progress = new Timer(
+            _ => report(Volatile.Read(ref received) is > 0 and var bytes
+                ? $"received {bytes >> 20} MiB"
+                : "waiting for the server to take its backup; its log shows how far it is"),
+            null, ReportEvery, ReportEvery);
         var (answer, refusal) = await cluster.Open(
             address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,
             (InspectionApi.FormatHeader, "2"));
@@ -108,6 +117,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout)
                     silence.CancelAfter(timeout);
                     var count = await source.ReadAsync(buffer, silence.Token);
                     silence.CancelAfter(Timeout.InfiniteTimeSpan);      // a slow receiver is no silent sender
+                    Interlocked.Add(ref received, count);
                     return count;
                 }
                 catch (Exception broken) when (broken is IOException or HttpRequestException

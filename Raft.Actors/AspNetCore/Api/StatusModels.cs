@@ -87,7 +87,10 @@ public sealed record StatusBody(
         status.LastIndex,
         status.SnapshotIndex,
         [.. status.Peers.Select(peer =>
-            new PeerBody(peer.Node.Value, peer.Address, peer.Role, peer.MatchIndex, peer.LastHeardMs))],
+            new PeerBody(peer.Node.Value, peer.Address, peer.Role, peer.MatchIndex, peer.LastHeardMs)
+            {
+                SnapshotPercent = peer.SnapshotPercent,
+            })],
         status.Alarm(),
         autopilot)
     {
@@ -154,7 +157,11 @@ public sealed record PeerBody(
     string Address,
     string Role,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long? MatchIndex,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long? LastHeardMs);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long? LastHeardMs)
+{
+    /// <summary>Present while the leader sends this member a snapshot: how much of it has arrived.</summary>
+    public int? SnapshotPercent { get; init; }
+}
 
 /// <summary>A problem, as in RFC 9457.</summary>
 /// <param name="Title">The kind of problem.</param>

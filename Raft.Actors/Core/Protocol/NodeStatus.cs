@@ -202,4 +202,8 @@ public sealed record NodeStatus : ClientAnswer
 /// <param name="LastHeardMs">
 /// On a leader: the milliseconds since the member's last answer, or null if it has not answered. Otherwise null.
 /// </param>
-public sealed record PeerStatus(NodeId Node, string Address, string Role, long? MatchIndex, long? LastHeardMs);
+public sealed record PeerStatus(NodeId Node, string Address, string Role, long? MatchIndex, long? LastHeardMs)
+{
+    /// <summary>On a leader that sends the member a snapshot: how much of it has arrived. Otherwise null.</summary>
+    internal int? SnapshotPercent { get; init; }
+}

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
@@ -9,6 +10,8 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft add NODE ADDRESS</c>.</summary>
 internal sealed class AddVerb : MembershipVerb
 {
+    private const string GoesOn = "The change goes on, and both nodes log its progress";
+
     private readonly Argument<string> _node = new("NODE") { Description = "Its name (raft.node in its configuration)" };
 
     private readonly Argument<string> _address = new("ADDRESS")
@@ -41,7 +44,7 @@ internal sealed class AddVerb : MembershipVerb
                 + "disk, this replaces the disk.",
             "raft add node-4 127.0.0.1:9004             # it runs with --join",
             "raft add node-4 127.0.0.1:9004 --learner   # a copy without a vote",
-            "raft add node-4 127.0.0.1:9004 --timeout 1m   # for a long log",
+            "raft add node-4 127.0.0.1:9004 --timeout 30m   # for a large state",
             "raft add node-4 10.0.0.4:9101 --replace node-1 --nodes shop:8101/raft --group bank   # for all its shards")
     {
         Add(_node);
@@ -69,12 +72,19 @@ internal sealed class AddVerb : MembershipVerb
             throw new UsageException("--replace is for a set of shards. For one group, use raft add and raft remove");
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
-        var answer = await SetMember(cluster, member, cancel);
-        if (answer.Problem.Outcome != "unknown" || answer.IsForeign
-            || await Progress(cluster, node, before, cancel) is not { } progress)
-            return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
-        WriteError(line, progress);
-        return ExitCode.Unknown;
+        for (var clock = Stopwatch.StartNew(); ;)
+        {
+            var begun = clock.Elapsed;
+            var answer = await SetMember(cluster, member, cancel);
+            if (answer.Problem.Outcome != "unknown" || answer.IsForeign
+                || await Progress(cluster, node, before, cancel) is not { } progress)
+                return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
+
+            // A server limits the time of each request, and a large state can take much longer.
+            WriteError(line, progress);
+            if (clock.Elapsed - begun is var took && (took.TotalSeconds < 1 || clock.Elapsed + took > TimeoutOf(line)))
+                return ExitCode.Unknown;
+        }
     }
 
     /// <summary>Says what the leader has verified, and no more.</summary>
@@ -121,6 +131,11 @@ internal sealed class AddVerb : MembershipVerb
                 $"{node} is a {peer.Role} now, but {leader.Node} cannot reach it at {peer.Address}. "
                 + $"Start it there with {join}, and it becomes a voter. "
                 + $"To undo the change: {CommandLine.ProgramName} remove {node}",
+            { SnapshotPercent: { } percent } peer =>
+                $"{node} is a {peer.Role} now, and has received {percent} % of the state"
+                + $"{(percent == 100 ? ", which it is installing" : "")}. {GoesOn}",
+            { MatchIndex: null or 0 } peer when leader.SnapshotIndex > 0 =>
+                $"{node} is a {peer.Role} now, and waits for the state, which {leader.Node} must write first. {GoesOn}",
             var peer =>
                 $"{node} is a {peer.Role} now and has {peer.MatchIndex ?? 0} of {leader.LastIndex} entries. "
                 + "It becomes a voter when it has them all. Its release must also work on them: see the status.",

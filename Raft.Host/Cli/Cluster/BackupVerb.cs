@@ -108,7 +108,7 @@ internal sealed class BackupVerb : ClientVerb
         {
             using var cluster = Cluster(line);
             using var output = new DurableFile.UnfinishedFile(file, replaces: false);
-            var client = new BackupClient(cluster, TimeoutOf(line));
+            var client = new BackupClient(cluster, TimeoutOf(line), text => WriteError(line, text));
             if (Set is { } set)
                 return await SaveSet(line, set, client, file, output, cancel);
             var answer = await client.Save(_consistency.Query(line), BackupClient.Into(output.Stream), cancel);

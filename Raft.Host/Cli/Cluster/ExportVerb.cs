@@ -13,8 +13,6 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft export [BACKUP] --output FILE</c>.</summary>
 internal sealed class ExportVerb : ClientVerb
 {
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(15);
-
     private readonly Argument<string?> _backup = new("BACKUP")
     {
         Description = "A file that raft backup wrote. Without it, the tables come from --nodes",
@@ -136,11 +134,12 @@ internal sealed class ExportVerb : ClientVerb
     private async Task<HttpAnswer?> Download(ParseResult line, TableExport export, CancellationToken cancel)
     {
         using var cluster = Cluster(line);
-        var (client, query) = (new BackupClient(cluster, TimeoutOf(line)), _consistency.Query(line));
+        var client = new BackupClient(cluster, TimeoutOf(line), text => WriteError(line, text));
+        var query = _consistency.Query(line);
         if (Set is not { } set)
         {
             var answer = await Receive(
-                line, export, record => Misfit(record, EmbeddedName), into => client.Save(query, into, cancel));
+                export, record => Misfit(record, EmbeddedName), into => client.Save(query, into, cancel));
             if (answer is { Ok: true, From.Status: { OtherHistories: not null } torn })
                 WriteError(line, $"the export may be of the wrong cluster. {torn.Node}: {torn.Alarm}");
             return answer.Ok ? null : answer;
@@ -151,7 +150,7 @@ internal sealed class ExportVerb : ClientVerb
         {
             progress.Report(shard.Index);
             var answer = await Receive(
-                line, export, record => SetBackup.Misfit(record, shard),
+                export, record => SetBackup.Misfit(record, shard),
                 into => client.SaveShard(set.PathsOf(shard.Group), query, into, cancel));
             var detail = $"nothing was exported, because {shard.Group} is missing: {answer.Problem.Detail}";
             if (!answer.Ok)
@@ -162,15 +161,12 @@ internal sealed class ExportVerb : ClientVerb
     }
 
     /// <summary>Inserted rows cannot be taken back, so a broken transfer ends the export.</summary>
-    private static async Task<HttpAnswer> Receive(
-        ParseResult line, TableExport export, Func<LedgerSnapshot, string?> misfit,
+    private static Task<HttpAnswer> Receive(
+        TableExport export, Func<LedgerSnapshot, string?> misfit,
         Func<BackupClient.Receiver, Task<HttpAnswer>> download)
     {
-        await using var waiting = new Timer(
-            _ => WriteError(line, "waiting for the server to take its backup"), null, LongestSilence, LongestSilence);
-        return await download(read =>
+        return download(read =>
         {
-            waiting.Change(Timeout.Infinite, Timeout.Infinite);
             using var backup = new BackupStream(
                 buffer => read(buffer).GetAwaiter().GetResult()
                     ?? throw new IOException("the server did not send the whole backup. Try again"),

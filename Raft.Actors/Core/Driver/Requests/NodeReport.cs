@@ -53,7 +53,12 @@ internal static class NodeReport
             var progress = leader?.Peers.GetValueOrDefault(member.Node);
             return new PeerStatus(
                 member.Node, member.Address, configuration.IsVoter(member.Node) ? "voter" : "learner", progress?.Match,
-                (long?)(node.Now - progress?.AnsweredAt)?.TotalMilliseconds);
+                (long?)(node.Now - progress?.AnsweredAt)?.TotalMilliseconds)
+            {
+                SnapshotPercent = progress?.Transfer is { } sent
+                    ? (int)(100 * sent.Acknowledged / Math.Max(1, sent.Snapshot.SizeBytes))
+                    : null,
+            };
         }
     }
 

@@ -148,6 +148,7 @@ internal static class StatusCodec
         to.Text(3, peer.Role);
         to.NumberOrNull(4, peer.MatchIndex);
         to.NumberOrNull(5, peer.LastHeardMs);
+        to.NumberOrNull(6, peer.SnapshotPercent);
         to.Close(start);
     }
 
@@ -156,6 +157,7 @@ internal static class StatusCodec
         NodeId? node = null;
         string address = "", role = "";
         long? matchIndex = null, lastHeardMs = null;
+        int? snapshotPercent = null;
         while (from.Next())
         {
             switch (from.Field)
@@ -165,12 +167,16 @@ internal static class StatusCodec
                 case 3: role = from.Text(); break;
                 case 4: matchIndex = from.Number(); break;
                 case 5: lastHeardMs = from.Number(); break;
+                case 6: snapshotPercent = from.SmallNumber(); break;
                 default: from.Skip(); break;
             }
         }
 
         return new PeerStatus(
-            node ?? throw new WireException("a peer's name is missing"), address, role, matchIndex, lastHeardMs);
+            node ?? throw new WireException("a peer's name is missing"), address, role, matchIndex, lastHeardMs)
+        {
+            SnapshotPercent = snapshotPercent,
+        };
     }
 
     private static NodeRole Role(long value) => value is >= (long)NodeRole.Follower and <= (long)NodeRole.Leader

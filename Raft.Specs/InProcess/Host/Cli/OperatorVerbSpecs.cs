@@ -77,6 +77,22 @@ public sealed class OperatorVerbSpecs : HttpFixture
     }
 
     [Fact]
+    public async Task An_addition_that_takes_long_says_how_much_of_the_state_has_arrived()
+    {
+        var learner = new PeerStatus(Node(4).Node, Node(4).Address, "learner", 0, 5) { SnapshotPercent = 37 };
+        Status = Status! with { Role = NodeRole.Leader, Leader = Status.Node, Peers = [learner] };
+        for (var n = 0; n < 10_000; n++)
+            Operations.Answers.Enqueue(new CommandAnswer.Unknown("no answer in time"));
+
+        var added = await Wait.For(
+            "each step fits into the time",
+            () => CliRun.Run("add", "node-4", learner.Address, "--nodes", Nodes, "--timeout", "1s"),
+            one => one.Error.Contains("is a learner", StringComparison.Ordinal));
+
+        Assert.Contains("has received 37 % of the state", added.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Leadership_is_transferred()
     {
         Assert.Equal(new CliRun(0, "node-1 leads\n", ""), await Run("transfer", "node-1"));

@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Host.Api;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Tools.Measure;
@@ -84,15 +83,8 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     private async Task Run(params string[] arguments)
     {
-        // The API ends a request after a minute, while a new member goes on receiving its state.
-        for (var left = 30; ; left--)
-        {
-            await using var raft = HostProcess.Start([.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "1m"]);
-            var code = await raft.Exit(_client.Timeout);
-            if (code == 0)
-                return;
-            Assert.True(code == ExitCode.Unknown && left > 0, $"raft {arguments[0]}: {raft.Output}{raft.Error}");
-        }
+        await using var raft = HostProcess.Start([.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "30m"]);
+        Assert.True(await raft.Exit(_client.Timeout) == 0, $"raft {arguments[0]}: {raft.Output}{raft.Error}");
     }
 
     private string UrlOf(int node) => $"http://127.0.0.1:{_http[node]}";
