@@ -143,7 +143,7 @@ internal sealed partial class NodeDriver
         replica.Founding.Veto = _veto;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;
         replica.Founding.Location = replica.Levels.Location = Settings.Location;
-        if (Abilities.Rehearsal is not null)
+        if (Abilities.Rehearsal is { WritesResults: false })
             Ledger.Log.PackPayloads();          // such a machine decodes its commands, and keeps none of their bytes
         _scrubber.Rest();
         Role = new Follower(replica, now);

@@ -15,7 +15,7 @@ internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : I
 
     private readonly List<(Row Row, bool IsRemoved)> _rows = [];
 
-    public long Bytes { get; private set; } = ResultOverhead;
+    public long Bytes { get; private set; } = ResultOverhead + TableResult.SharedBytes;
 
     /// <summary>A release must not read rows by a catalog that has not accepted it.</summary>
     public bool IsReadable => binding.Fit == TableFit.Fits;
@@ -24,7 +24,7 @@ internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : I
     public void Add(Row row, bool isRemoved)
     {
         _rows.Add((row, isRemoved));
-        Bytes += row.Name.Length + row.Value.Length + RowOverhead;
+        Bytes += row.Name.Length + row.Value.Length + RowOverhead + (isRemoved ? TableResult.SharedBytes : 0);
     }
 
     public List<RaftRowChange<TKey, TRow>> Of<TKey, TRow>(string table)

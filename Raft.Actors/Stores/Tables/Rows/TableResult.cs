@@ -29,6 +29,12 @@ internal sealed record TableResult(
     /// <summary>The most bytes that a row takes beside its name and its value.</summary>
     public const int RowOverhead = 20;
 
+    /// <summary>
+    /// The rows of a result up to this size share its bytes with the log, because both last until a snapshot. Timers
+    /// and effects can last much longer, so they always get a copy.
+    /// </summary>
+    public const int SharedBytes = 1024;
+
     public CommandFailedException? Failure => Outcome == ResultOutcome.Committed ? null
         : new(TypedBytes.ReasonIn(Cause.Command) ?? "")
         {
@@ -37,7 +43,7 @@ internal sealed record TableResult(
                 : Reply.IsEmpty ? [] : [new NodeId(System.Text.Encoding.UTF8.GetString(Reply.Span))],
         };
 
-    /// <summary>Reads the result that follows a position. It copies all bytes, because the log packs its own.</summary>
+    /// <summary>Reads the result that follows a position.</summary>
     /// <exception cref="InvalidDataException">The payload is anything else.</exception>
     public static TableResult Read(ReadOnlyMemory<byte> payload, long previous)
     {
@@ -52,10 +58,13 @@ internal sealed record TableResult(
             var table = TableHead.Layout.Tables[from.UpTo(TableHead.Receipts.Number)];
             var (name, number, isDeleted) = (from.Blob(), from.Number(), from.Flag());
             var value = isDeleted ? default : from.Blob();
-            ReadOnlyMemory<byte> both = (byte[])[.. name.Span, .. value.Span];
-            result.Rows[at] = isDeleted
-                ? Row.Key(table, both, number)
-                : new Row(table, both[..name.Length], number, both[name.Length..]);
+            if (payload.Length > SharedBytes || table.Number == TableHead.Meta.Number)
+            {
+                ReadOnlyMemory<byte> both = (byte[])[.. name.Span, .. value.Span];
+                (name, value) = (both[..name.Length], both[name.Length..]);
+            }
+
+            result.Rows[at] = isDeleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
         }
 
         if (!from.Complete)

@@ -33,7 +33,9 @@ public sealed class RowTreeSpecs
             Assert.Equal(model.Where(row => Row.Order.Compare(row, key) <= 0).Reverse(), tree.From(key, Row.Backward));
         }
 
-        Row Any() => Row.Key(TableHead.Data, new byte[random.Next(4)], random.Next(keys / 4));
+        // The names differ before and after the bytes that the tree keeps beside each row.
+        Row Any() => Row.Key(
+            TableHead.Data, (byte[])[.. new byte[random.Next(10)], (byte)-random.Next(2)], random.Next(keys / 20));
     }
 
     [Fact]

@@ -49,6 +49,9 @@ internal sealed class Row
     public static Row Key(RowTable table, ReadOnlyMemory<byte> name = default, long number = 0) =>
         new(table, name, number);
 
+    /// <summary>Its key, for a bound that outlasts the row and must not keep a large value in memory.</summary>
+    public Row CopyKey() => new(Table, Name.ToArray(), Number);
+
     /// <summary>Whether it is from one key up to, and not including, another.</summary>
     public bool IsBetween(Row low, Row high) => Order.Compare(this, low) >= 0 && Order.Compare(this, high) < 0;
 

@@ -10,6 +10,8 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
     // For each table: backward, exact and forward. That of a scan is not here while it runs.
     private readonly Statement?[] _unused = new Statement?[layout.Tables.Count * 3];
 
+    private readonly KnownGaps?[] _gaps = new KnownGaps?[layout.Tables.Count];      // in the kept view
+
     public Database Database => database;
 
     /// <summary>
@@ -21,6 +23,7 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
         get;
         set
         {
+            Array.Clear(_gaps);
             if (!(field = value) && database.IsInTransaction)
                 database.Run("ROLLBACK");
         }
@@ -41,17 +44,17 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
 
     public Row? Find(Row key)
     {
-        if (KeepsView && !database.IsInTransaction)
+        if (!KeepsView)
+            return Search(key);
+        var gaps = _gaps[key.Table.Number] ??= new();
+        if (gaps.Have(key))
+            return null;
+        if (!database.IsInTransaction)
             database.Run("BEGIN");
-        var select = _unused[PlaceOf(key, Exact)] ??= database.Prepare(SelectOf(key.Table, Exact));
-        try
-        {
-            return BindKey(select, key).Step() ? RowIn(select, key.Table, key.Name, key.Number) : null;
-        }
-        finally
-        {
-            select.Reset();
-        }
+        var found = Search(key);
+        if (found is null && gaps.WantsMiss())
+            gaps.Add(key, From(key, Row.Forward).FirstOrDefault());
+        return found;
     }
 
     /// <summary>The rows of a table from a key on.</summary>
@@ -83,6 +86,19 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
         foreach (var statement in _unused)
             statement?.Dispose();
         database.Dispose();
+    }
+
+    private Row? Search(Row key)
+    {
+        var select = _unused[PlaceOf(key, Exact)] ??= database.Prepare(SelectOf(key.Table, Exact));
+        try
+        {
+            return BindKey(select, key).Step() ? RowIn(select, key.Table, key.Name, key.Number) : null;
+        }
+        finally
+        {
+            select.Reset();
+        }
     }
 
     private Row RowIn(Statement select, RowTable table, ReadOnlyMemory<byte> name, long number) =>

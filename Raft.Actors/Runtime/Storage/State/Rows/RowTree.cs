@@ -16,21 +16,22 @@ internal sealed class RowTree
     /// <summary>A copy that shares the memory. Any threads may read it, as long as none changes it.</summary>
     public RowTree Copy() => new() { _root = Shared() };
 
-    public Row? Find(Row key)
+    public Row? Find(Row wanted)
     {
-        var node = _root;
+        var (node, key) = (_root, _root is null ? default : new Slot(wanted));
         while (node?.Children is { } children)
             node = children[node.ChildFor(key)];
-        return node is not null && node.Search(key, 0) is >= 0 and var at ? node.Rows[at] : null;
+        return node is not null && node.Search(key, 0) is >= 0 and var at ? node.Rows[at].Row : null;
     }
 
     /// <summary>Adds a row. Returns the one that it replaces, or null.</summary>
-    public Row? Put(Row row)
+    public Row? Put(Row added)
     {
-        var node = _root = _root is null ? new(_owner ??= new(), new Row[FirstWidth], null, 0) : Own(_root);
+        var row = new Slot(added);
+        var node = _root = _root is null ? new(_owner ??= new(), new Slot[FirstWidth], null, 0) : Own(_root);
         if (node.Count == MaxWidth)
         {
-            _root = new(_owner!, new Row[MaxWidth], new Node[MaxWidth], 0);
+            _root = new(_owner!, new Slot[MaxWidth], new Node[MaxWidth], 0);
             _root.Insert(0, node.Rows[0], node);
             node = _root;
         }
@@ -43,7 +44,7 @@ internal sealed class RowTree
             if (child.Count < MaxWidth)
                 node = child;
             else if (child.Split() is var right)
-                node.Insert(below + 1, Bound(right.Rows[0]), right);
+                node.Insert(below + 1, new(right.Rows[0].Row.CopyKey()), right);
         }
 
         var at = node.Search(row, 0);
@@ -54,13 +55,13 @@ internal sealed class RowTree
         }
 
         (var old, node.Rows[at]) = (node.Rows[at], row);
-        return old;
+        return old.Row;
     }
 
     /// <summary>Removes the row with a key, if there is one.</summary>
     public void Remove(Row key)
     {
-        _root = _root is null ? null : Without(_root, key);
+        _root = _root is null ? null : Without(_root, new(key));
         while (_root is { Count: 1, Children: [var only, ..] })
             _root = only;
     }
@@ -81,16 +82,13 @@ internal sealed class RowTree
 
             key = null;
             if (at >= 0 && at < node.Count)
-                yield return node.Rows[at];
+                yield return node.Rows[at].Row;
             else if (above is { Count: > 0 })
                 (node, at) = above.Pop();
             else
                 yield break;
         }
     }
-
-    /// <summary>A bound outlasts its row, and must not keep a large value in memory.</summary>
-    private static Row Bound(Row row) => Row.Key(row.Table, row.Name.ToArray(), row.Number);
 
     private Node? Shared()
     {
@@ -102,7 +100,7 @@ internal sealed class RowTree
         : new(_owner ??= new(), [.. node.Rows], node.Children is null ? null : [.. node.Children], node.Count);
 
     /// <summary>Only empty nodes go. Narrow ones need no merging, because a tree lasts only until a snapshot.</summary>
-    private Node? Without(Node shared, Row key)
+    private Node? Without(Node shared, Slot key)
     {
         var node = Own(shared);
         var at = node.Children is null ? node.Search(key, 0) : node.ChildFor(key);
@@ -113,33 +111,48 @@ internal sealed class RowTree
         return node.Count == 0 ? null : node;
     }
 
+    /// <summary>A row with the first bytes of its key. Those decide most comparisons without a cache miss.</summary>
+    private readonly struct Slot
+    {
+        private readonly ulong _head;
+
+        public Slot(Row row)
+        {
+            var name = (Row = row).Name.Span;
+            _head = row.Table.Number;
+            for (var at = 0; at < sizeof(ulong) - 1; at++)
+                _head = (_head << 8) | (at < name.Length ? name[at] : 0u);
+        }
+
+        public Row Row { get; }
+
+        public int CompareTo(Slot other) =>
+            _head != other._head ? _head.CompareTo(other._head) : Row.Order.Compare(Row, other.Row);
+    }
+
     /// <summary>A leaf has rows. An inner node has a lower bound for each child, and ignores the first.</summary>
-    private sealed class Node(object owner, Row[] rows, Node[]? children, int count)
+    private sealed class Node(object owner, Slot[] rows, Node[]? children, int count)
     {
         public object Owner => owner;
 
-        public Row[] Rows => rows;
+        public Slot[] Rows => rows;
 
         public Node[]? Children => children;
 
         public int Count => count;
 
-        public int ChildFor(Row key) => Search(key, 1) is var at && at >= 0 ? at : ~at - 1;
+        public int ChildFor(Slot key) => Search(key, 1) is var at && at >= 0 ? at : ~at - 1;
 
         public int StartOf(Row? key, int direction) => key is null ? direction == Row.Forward ? 0 : count - 1
-            : children is not null ? ChildFor(key)
-            : Search(key, 0) is var at && at >= 0 ? at : ~at + Math.Min(0, direction);
+            : children is not null ? ChildFor(new(key))
+            : Search(new(key), 0) is var at && at >= 0 ? at : ~at + Math.Min(0, direction);
 
-        public int Search(Row key, int from)
+        public int Search(Slot key, int from)
         {
-            var name = key.Name.Span;
             for (var to = count - 1; from <= to;)
             {
                 var middle = (from + to) / 2;
-                var other = rows[middle];
-                var side = key.Table.Number - other.Table.Number;
-                side = side != 0 ? side : name.SequenceCompareTo(other.Name.Span);
-                side = side != 0 ? side : key.Number.CompareTo(other.Number);
+                var side = key.CompareTo(rows[middle]);
                 if (side == 0)
                     return middle;
                 (from, to) = side > 0 ? (middle + 1, to) : (from, middle - 1);
@@ -148,7 +161,7 @@ internal sealed class RowTree
             return ~from;
         }
 
-        public void Insert(int at, Row row, Node? child)
+        public void Insert(int at, Slot row, Node? child)
         {
             if (count == rows.Length)
                 Array.Resize(ref rows, MaxWidth);
@@ -159,25 +172,25 @@ internal sealed class RowTree
         public void RemoveAt(int at)
         {
             Move(at + 1, at, --count - at);
-            Set(count, null, null);
+            Set(count, default, null);
         }
 
         /// <summary>Moves its upper half into a new node.</summary>
         public Node Split()
         {
-            var right = new Node(owner, new Row[MaxWidth], children is null ? null : new Node[MaxWidth], count /= 2);
+            var right = new Node(owner, new Slot[MaxWidth], children is null ? null : new Node[MaxWidth], count /= 2);
             for (var at = count; at < MaxWidth; at++)
             {
                 right.Set(at - count, rows[at], children?[at]);
-                Set(at, null, null);
+                Set(at, default, null);
             }
 
             return right;
         }
 
-        private void Set(int at, Row? row, Node? child)
+        private void Set(int at, Slot row, Node? child)
         {
-            rows[at] = row!;
+            rows[at] = row;
             children?[at] = child!;
         }
 
