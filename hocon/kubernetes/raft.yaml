@@ -112,7 +112,7 @@ spec:
             - { name: clients, containerPort: 8001 }
             - { name: peers, containerPort: 9001 }
           # A node that reads a long journal is neither live nor ready yet.
-          startupProbe: { httpGet: { path: /health/live, port: clients, scheme: HTTPS }, periodSeconds: 5, failureThreshold: 120 }
+          startupProbe: { httpGet: { path: /health/live, port: clients, scheme: HTTPS }, periodSeconds: 5, failureThreshold: 720 }
           livenessProbe: { httpGet: { path: /health/live, port: clients, scheme: HTTPS }, periodSeconds: 10, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /health/ready, port: clients, scheme: HTTPS }, periodSeconds: 2 }
           resources:

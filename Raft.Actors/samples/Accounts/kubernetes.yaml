@@ -135,8 +135,8 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: peers, containerPort: 9201 }
-          # The web server starts when the node has read its disk, which can take minutes.
-          startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 120 }
+          # The web server starts when the node has read its disk. After a restore, that can take a minute per GiB.
+          startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 720 }
           # It restarts a process whose node has stopped or that is in its own Akka.Cluster, and needs no majority.
           livenessProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 10, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /health/ready, port: http }, periodSeconds: 2, timeoutSeconds: 5 }

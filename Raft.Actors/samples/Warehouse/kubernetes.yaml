@@ -133,8 +133,8 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: peers, containerPort: 9101 }
-          # The web server starts when the node has read its disk, which can take minutes.
-          startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 120 }
+          # The web server starts when the node has read its disk. After a restore, that can take a minute per GiB.
+          startupProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 5, failureThreshold: 720 }
           # It restarts a process whose node has stopped, and needs no majority.
           livenessProbe: { httpGet: { path: /health/live, port: http }, periodSeconds: 10, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /health/ready, port: http }, periodSeconds: 2, timeoutSeconds: 5 }
@@ -162,5 +162,6 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        # At least six times maxStateSize of appsettings.json, and 1 GiB. Change both together.
+        # At least six times maxStateSize of appsettings.json, and 1 GiB. Change both together, along with this
+        # volume in restore.yaml and the volume for backups above.
         resources: { requests: { storage: 10Gi } }

@@ -6,16 +6,22 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal static class DiskPlan
 {
-    /// <summary>A node needs at most this many times its state: see <c>./raft measure large-tables</c>.</summary>
-    public const int Factor = 6;
+    /// <summary>A node's disk should have this many times its state.</summary>
+    public const int Factor = Measured + Spare;
 
-    /// <summary>The part of that for the state's file and the archive, which a node has at all times.</summary>
-    private const int FactorAtRest = 2;
+    /// <summary>
+    /// The most that <c>./raft measure large-tables</c> shows, rounded up: the state's file, the archive, a whole
+    /// image, and SQLite's log while that is written.
+    /// </summary>
+    private const int Measured = 4;
+
+    /// <summary>For a second image while the first is still read, or the damaged file that a repair keeps.</summary>
+    private const int Spare = 2;
 
     private const long LeastReserve = 8 << 20;
 
     /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
-    public static long FreeAtRest(long stateBytes) => ((Factor - FactorAtRest) * stateBytes) + Reserve(stateBytes);
+    public static long FreeAtRest(long stateBytes) => (Spare * stateBytes) + Reserve(stateBytes);
 
     /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
     /// <exception cref="IOException">There is no room for the rest.</exception>

@@ -130,7 +130,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.LeasesFull => ("Revoke leases, delete keys with a time to live, or raise raft.memory.", null),
         ProblemCode.CertificateRefused or ProblemCode.CertificateExpires => (
             "Replace the certificate, and restart one process at a time.", null),
-        ProblemCode.DiskLow => ("Free space on that disk, or enlarge it. Delete no file of the node.", null),
+        ProblemCode.DiskLow => (
+            "Free space on that disk, or enlarge it. Delete no file of the node, except for folders that end in "
+            + "-damaged or -reset.", null),
         ProblemCode.SnapshotsFailing => (
             "No data is lost. Correct the state's type or its serializer, and deploy that. Then try it:",
             "snapshot"),

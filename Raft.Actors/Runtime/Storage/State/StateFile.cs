@@ -140,6 +140,20 @@ internal sealed class StateFile : IDisposable
     /// <summary>Returns all unused space to the file system.</summary>
     public void Shrink() => Change(() => Writer.Run("PRAGMA incremental_vacuum"));
 
+    /// <summary>Empties SQLite's log if a view has kept the last commit from doing so.</summary>
+    public void EmptyLog()
+    {
+        try
+        {
+            if (Writer.Checksums.NeedLog)
+                Checkpoint();
+        }
+        catch (IOException)
+        {
+            // The next commit tries again, and reports its failure.
+        }
+    }
+
     public void Dispose() => Writer.Dispose();
 
     private static StateFile Open(string path, string tables)

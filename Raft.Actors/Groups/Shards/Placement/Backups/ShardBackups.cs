@@ -75,12 +75,17 @@ internal static class ShardBackups
         var source = provider.ResolveActorRef(
             $"{RemotePeers.RootOf(host.Address, provider.DefaultAddress)}/user/"
             + BackupSource.NameOf(shard.Link.Shard!.Name));
-        var image = OwnFile.Nameless(StoredNodes.Of(shard.System.Settings.Config, shard.Settings)!.Folder);
+        var folder = StoredNodes.Of(shard.System.Settings.Config, shard.Settings)!;
+        var image = OwnFile.Nameless(folder.Folder);
         try
         {
             while (true)
             {
                 var part = await Ask(source, request with { Offset = image.Position }, cancel).ConfigureAwait(false);
+                if (shard.Link.Tables is not null)
+                    Driver.DiskPlan.CheckWriting(
+                        DiskSpace.Beside(folder.Files.First()), part.Record?.Snapshot.SizeBytes ?? image.Position,
+                        image.Position);
                 await image.WriteAsync(part.Data, cancel).ConfigureAwait(false);
                 if (part.Record is { } record && (image.Position >= record.Snapshot.SizeBytes || part.Data.IsEmpty))
                     return new Backup(record, image, shard.Name).Checked();

@@ -50,6 +50,8 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     public void Shrink() => file.Shrink();
 
+    public void EmptyLog() => file.EmptyLog();
+
     public void Dispose() => file.Dispose();
 
     private void Write(IEnumerable<Row> rows)

@@ -10,6 +10,7 @@ internal sealed class RowStore<THead> : IDisposable
     where THead : struct, IRowHead<THead>
 {
     private readonly Stack<RowReader> _idle = [];       // as many as the node runs queries at a time
+    private readonly Lock _writing = new();             // for the file; it comes before the gate
     private THead _head;
     private RowLayer _recent = new(THead.Layout);
     private RowLayer? _captured;
@@ -118,15 +119,18 @@ internal sealed class RowStore<THead> : IDisposable
     }
 
     /// <inheritdoc cref="StateFile.Shrink"/>
-    public void Shrink()
+    public void Shrink() => Write(() => File?.Shrink());
+
+    /// <inheritdoc cref="StateFile.EmptyLog"/>
+    public void EmptyLog() => Write(() =>
     {
-        KeepView(false);
-        File?.Shrink();
-        KeepView(true);
-    }
+        if (!_isClosed)
+            File?.EmptyLog();
+    });
 
     public void Dispose()
     {
+        using var alone = _writing.EnterScope();
         lock (Gate)
         {
             _isClosed = true;
@@ -137,20 +141,29 @@ internal sealed class RowStore<THead> : IDisposable
         }
     }
 
-    private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
+    private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder) => Write(() =>
     {
-        KeepView(false);
         (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
             (_reader, _captured, HeadOnDisk) = (reader, null, changes.Head);
+    });
+
+    private void Write(Action change)
+    {
+        using var alone = _writing.EnterScope();
+        KeepView(false);
+        change();
         KeepView(true);
     }
 
     private void KeepView(bool keeps)
     {
         lock (Gate)
-            _reader?.KeepsView = keeps;
+        {
+            if (!_isClosed)
+                _reader?.KeepsView = keeps;
+        }
     }
 
     private void Discard()

@@ -1,0 +1,60 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+using Raft.Specs;
+
+namespace Raft.Specs.InProcess.Stores.Tables;
+
+/// <summary>The rows of tables in a real file.</summary>
+public sealed class DurableRowsSpecs : IDisposable
+{
+    private readonly TempFolder _folder = TempFolder.Create();
+    private readonly DurableRows<TableHead> _disk = new();
+    private long _position;
+
+    public DurableRowsSpecs() => _disk.Open(_folder);
+
+    public void Dispose()
+    {
+        _disk.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public void A_search_finds_exactly_the_stored_rows_although_it_remembers_empty_ranges()
+    {
+        var (random, stored) = (new Random(1), new SortedSet<int>());
+        var keys = Enumerable.Range(0, 1000).ToArray();
+        for (var round = 0; round < 12; round++)
+        {
+            Commit(random.GetItems(keys, 3).Where(stored.Add));
+            random.Shuffle(keys);
+
+            Assert.Equal(stored, keys.Where(key => _disk.Rows.View.Find(RowOf(key)) is not null).Order());
+        }
+    }
+
+    [Fact]
+    public void The_log_that_a_backups_view_has_kept_is_emptied_without_another_commit()
+    {
+        Commit([1]);
+        var log = Directory.GetFiles(_folder, "*-wal").Single();
+
+        using (_disk.OpenView())
+        {
+            Commit([2]);
+            Assert.NotEqual(0, new FileInfo(log).Length);
+            Assert.NotNull(_disk.Rows.View.Find(RowOf(2)));
+        }
+
+        Assert.Equal(0, new FileInfo(log).Length);
+    }
+
+    private static Row RowOf(int key) => new(TableHead.Data, new[] { (byte)(key / 10) }, key % 10, new byte[1]);
+
+    private void Commit(IEnumerable<int> keys)
+    {
+        foreach (var key in keys)
+            _disk.Rows.Put(RowOf(key));
+        _disk.CaptureChanges(++_position)!.Commit();
+    }
+}
