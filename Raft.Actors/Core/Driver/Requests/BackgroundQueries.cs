@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Driver;
 
@@ -13,13 +14,14 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
     private const int MaxRunning = 2;
 
     private readonly Queue<(long Ticket, long Position, Func<(ReadOnlyMemory<byte>, long)> Run)> _waiting = new();
+    private readonly LogThrottle _throttle = new(() => node.Now, TimeSpan.FromMinutes(1));
     private int _running;
 
     /// <summary>The answer to a query that has thrown an exception. After damage another node can serve it.</summary>
-    public Func<Exception, ClientAnswer> Refusal { get; } = broken => thread.Repairs(broken)
+    public Func<Exception, ClientAnswer> Refusal => field ??= broken => thread.Repairs(broken)
         ? new ReadAnswer.Unavailable("this node has found damage in its state")
         : broken is Machines.CommandFailedException { IsTemporary: true } ? new ReadAnswer.Unavailable(broken.Message)
-        : Applier.Refusal(broken);
+        : Applier.Refusal(Logged(broken));
 
     /// <summary>Takes a confirmed read. Returns false if the node's thread must answer it.</summary>
     public bool Take(long ticket, ReadOnlyMemory<byte> query)
@@ -48,6 +50,15 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
 
     private static Func<(ReadOnlyMemory<byte>, long)> WithoutPosition(Func<ReadOnlyMemory<byte>> run) =>
         () => (run(), 0);
+
+    /// <summary>The caller of a typed query gets no stack trace, and over HTTP not even the reason.</summary>
+    private Exception Logged(Exception broken)
+    {
+        if (node.Applier.IsRehearsed && broken is not Machines.CommandFailedException
+            && _throttle.Allows(broken.GetType()))
+            thread.Warn("A query has failed. If its input was valid, correct its handler", broken);
+        return broken;
+    }
 
     private void BeginNext()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Raft.Actors.Storage.State;
 
@@ -15,6 +16,8 @@ internal sealed class Receipts(
 
     private Row? _old;
 
+    private static ReadOnlySpan<byte> EmptyGuid => "\"00000000-0000-0000-0000-000000000000\""u8;
+
     /// <summary>Returns null if the command has no key.</summary>
     public static Receipts? For(TableTransaction tables, StoredMessage command, OnceKey once, long clockMs)
     {
@@ -23,6 +26,10 @@ internal sealed class Receipts(
             || !StoredJson.Parse(command.Json).TryGetProperty(once.Property, out var value)
             || value.ValueKind == JsonValueKind.Null)
             return null;
+        // Such a key was left out by mistake, and would make different requests look like one.
+        if (value.ValueKind == JsonValueKind.String
+            && JsonMarshal.GetRawUtf8Value(value) is var text && (text is [_, _] || text.SequenceEqual(EmptyGuid)))
+            throw new CommandFailedException($"the key {once.Property} is empty. Give each request its own, or null");
         var name = new CompactWriter().Byte(ByKey).Text(command.Name).Text(once.Property).Number(shape.Since);
         var limit = name.Written.Length + TableLimits.KeyBytes;
         return name.Key(value, shape).Written.Length <= limit

@@ -137,6 +137,7 @@ public sealed class TableClusterSpecs : IDisposable
         _ward.Pass(20);
         Assert.Single(group.Link.Members!.Voters);
         Assert.Contains(learner.Group().Problems(), one => one.Message(true).Contains("cannot store the leader"));
+        Assert.Equal(0, Cluster.Wait(group.Client.Status(Ward.Limit)).Peers.Single().SnapshotPercent);
         other.FreeBytes = 1 << 30;
         Cluster.AdvanceUntil(() => group.Link.Members!.Voters.Count == 2);
     }
@@ -207,6 +208,28 @@ public sealed class TableClusterSpecs : IDisposable
         Assert.Equal(2, users.Send(new Put(2, "bob"), _ward.Follower));
 
         Assert.Contains(Cluster.Log, line => line.Contains("is damaged", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_empty_request_id_fails_its_command()
+    {
+        var shop = new UserTables(_ward, nodes: 1, first: () => new TableShop.Orders());
+
+        var failure = Assert.Throws<CommandFailedException>(() => shop.Send(new TableShop.Place("", "ana", 5)));
+
+        Assert.Contains("is empty", failure.Message);
+    }
+
+    [Fact]
+    public void A_query_that_throws_is_logged_once()
+    {
+        var users = new UserTables(_ward, nodes: 1, first: () => new OpenTables(
+            release => release.Answers<Show, string>(_ => throw new FormatException())));
+
+        for (var key = 1; key <= 2; key++)
+            Assert.Throws<RaftRequestException>(() => users.Read(new Show(key)));
+
+        Assert.Single(Cluster.Log, line => line.Contains("A query has failed", StringComparison.Ordinal));
     }
 
     [Fact]
