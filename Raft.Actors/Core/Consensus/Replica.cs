@@ -319,6 +319,7 @@ internal sealed class Replica
                 (HeldAt, HeldCommit, index) = (i, Math.Max(HeldCommit, index), i - 1);
         }
 
+        turn.ExpectCommits((int)Math.Max(0, index - CommitIndex));
         for (var i = CommitIndex + 1; i <= index; i++)
             turn.Commit(Ledger.Log[i], proposals?.Committed(i, turn.Now) ?? 0);
         CommitIndex = Math.Max(CommitIndex, index);

@@ -183,6 +183,8 @@ internal sealed class Turn
     /// <summary>Sends a message that is true only if this turn's events are durable.</summary>
     internal void Promise(NodeId to, PeerMessage message) => Add(ref _promises, new(to, message));
 
+    internal void ExpectCommits(int count) => _committed ??= count > 0 ? new(count) : null;
+
     internal void Commit(LogEntry entry, long ticket) => Add(ref _committed, new(entry, ticket));
 
     internal void Answer(long ticket, ClientAnswer outcome) => Add(ref _answers, new(ticket, outcome));

@@ -98,10 +98,11 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// Whether this node has been the leader for a short time only. Members that did not answer yet may still tell
     /// another level than the configuration has, so the client should try again.
     /// </param>
-    public CommandAnswer? Refuse(FeatureLevel needed, bool isNewLeader)
+    public CommandAnswer? Refuse(FeatureLevel needed, bool isNewLeader) =>
+        OfLog.Covers(needed) ? null : RefuseRaise(needed, isNewLeader);
+
+    private CommandAnswer? RefuseRaise(FeatureLevel needed, bool isNewLeader)
     {
-        if (OfLog.Covers(needed))
-            return null;
         if (needed.Machine == Unreadable)
             return new CommandAnswer.Refused(
                 $"the leader, {self}, cannot read this command: it is damaged, or of a newer version");

@@ -26,11 +26,12 @@ internal sealed class Sessions
     /// <summary>The size of an answer without its result, in bytes: approximately its memory.</summary>
     public const int AnswerOverhead = 128;
 
-    private const int SessionOverhead = 384;
+    private const int SessionOverhead = 384, MostSpareNodes = 256;
 
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly LinkedList<Session> _byUse = new();            // longest idle time first
     private readonly LinkedList<StoredAnswer> _byAge = new();       // the oldest answer first
+    private readonly Stack<LinkedListNode<StoredAnswer>> _spare = [];   // each batch drops the answers of the last
     private long _answerBytes;
 
     /// <summary>The number of open sessions.</summary>
@@ -102,7 +103,9 @@ internal sealed class Sessions
 
     private void Store(StoredAnswer answer)
     {
-        answer.Session.Answers[answer.Sequence] = _byAge.AddLast(answer);
+        var node = _spare.TryPop(out var used) ? used : new(default);
+        node.Value = answer;
+        _byAge.AddLast(answer.Session.Answers[answer.Sequence] = node);
         _answerBytes += SizeOf(answer);
     }
 
@@ -128,6 +131,9 @@ internal sealed class Sessions
             return false;
         _byAge.Remove(dropped);
         _answerBytes -= SizeOf(dropped.Value);
+        dropped.Value = default;
+        if (_spare.Count < MostSpareNodes)
+            _spare.Push(dropped);
         return true;
     }
 
