@@ -25,7 +25,7 @@ internal static class Program
     {
         [ContainerNode.Verb, var file] => await ContainerNode.Run(file),
         [GroupsMember.Verb, var file] => GroupsMember.Run(file),
-        [JournalProcess.Verb, var file] => await JournalProcess.Run(file),
+        [JournalProcess.Verb, var file] => await JournalProcess.Run(file, Fixtures.SqlPlugin.Defaults()),
         [MachineMemoryNode.Verb, var file, var release] => await MachineMemoryNode.Run(file, release),
         [NotesProgram.Verb, var file, var group] => await NotesProgram.Run(file, group),
         [PlacedProcess.Verb, var file] => await PlacedProcess.Run(file),

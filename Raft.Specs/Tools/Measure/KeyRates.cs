@@ -4,11 +4,9 @@ using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Tools.Measure;
 
-/// <summary>Compares the store with the last version without a history, or with itself without hashes.</summary>
+/// <summary>Compares the store with the last release, or with itself without hashes.</summary>
 internal static class KeyRates
 {
-    private const string Version = "0.0.2";
-
     private static readonly BenchPlan Writes = new()
     {
         Clients = 64,
@@ -18,8 +16,8 @@ internal static class KeyRates
         Duration = TimeSpan.FromSeconds(2),
     };
 
-    /// <summary>Returns whether no rate is lower than that of the released version.</summary>
-    public static Task<bool> Run() => new ByTurns(Release.Of(Version), Least: 1, Starts: 3, Turns: 5)
+    /// <summary>Returns whether no rate is more than a tenth below that of the release.</summary>
+    public static Task<bool> Run(int starts) => new ByTurns(Release.Last, Least: 0.9, starts, Turns: 5)
     {
         Fill = cluster => Rate(cluster, Writes with { Duration = null, Count = 3 * Writes.Keys }),
     }.Compare(

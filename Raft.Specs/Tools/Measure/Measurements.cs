@@ -73,7 +73,8 @@ internal static class Measurements
         With("journal", "Run persistent actors, beside Akka.Persistence.Sql on PostgreSQL.", verb =>
         {
             var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
-            return line => BesideSql.Run(rounds(line));
+            var released = verb.Flag("--released", "Beside the last release instead");
+            return line => released(line) ? BesideSql.RunBesideRelease(rounds(line)) : BesideSql.Run(rounds(line));
         }),
         With("large-journal", "Restart a node of a journal that is larger than the memory.", verb =>
         {
@@ -93,8 +94,13 @@ internal static class Measurements
             var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);
             return line => Judge(say => LargeTables.Run((long)size(line) << 20, say));
         }),
+        Plain("chart", "Draw the results on the benchmarks page.", BenchmarkChart.Run),
         Plain("growth", "Write to larger clusters, and write larger values.", ShowGrowth),
-        Plain("rates", "Write and read 100,000 keys, beside an earlier release.", () => Judge(_ => KeyRates.Run())),
+        With("rates", "Write and read 100,000 keys, beside the last release.", verb =>
+        {
+            var starts = verb.Number("--rounds", "N", "How many new clusters get the loads", 1, 100, usual: 3);
+            return line => Judge(_ => KeyRates.Run(starts(line)));
+        }),
         Plain("hashing", "Write with and without the comparison of states.", () => Judge(_ => KeyRates.RunHashing())),
         Named("etcd", "Run three nodes beside three members of etcd.", "PART", BesideEtcd.Names, BesideEtcd.Run),
         Named("page-size", "Write to journals with several sizes of pages.", "SIZE", [], PageSizes.Run),

@@ -26,10 +26,10 @@ internal sealed record ProductBuild(string Source, string Program, string Librar
     /// </summary>
     /// <param name="folder">A new folder for it.</param>
     /// <param name="main">Its class, with the method <c>Run(string)</c>.</param>
-    /// <param name="others">The other classes that it needs. Each has a file of its name below this folder.</param>
+    /// <param name="others">The other classes that it needs. Each has a file of its name among the tools.</param>
     public string Compile(string folder, Type main, params Type[] others)
     {
-        var here = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Released");
+        var here = Path.Combine(Repository.Root, "Raft.Specs", "Tools");
         var sources = others.Prepend(main).Select(type =>
             File.ReadAllText(Directory.GetFiles(here, $"{type.Name}.cs", SearchOption.AllDirectories).Single()));
         return Compile(folder, main.Name, [.. sources, $"return await {main.FullName}.Run(args[0]);"]);

@@ -1,11 +1,13 @@
 using Raft.Host.Configuration;
 using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure journal</c>: the same persistent actors by turns on three nodes, and on Akka.Persistence.Sql with
 /// one PostgreSQL server. Both have their default settings, so both wait for the disk. The actors run on a follower.
+/// With <c>--released</c>, three nodes of the last release take the place of that server.
 /// </summary>
 internal static class BesideSql
 {
@@ -19,6 +21,23 @@ internal static class BesideSql
         await server.Start();
         await using var raft = new JournalProcesses();
         await using var sql = new JournalProcesses(await server.NewDatabase());
+        return await Compare(raft, sql, 0, "sql", rounds);
+    }
+
+    public static async Task<int> RunBesideRelease(int rounds)
+    {
+        using var folder = TempFolder.Create("journals");
+        await using var raft = Start(ProductBuild.Present, "present");
+        await using var old = Start(await Release.Last.Build(), "released");
+        return await Compare(raft, old, await old.Follower(), Release.Last.Version, rounds);
+
+        JournalProcesses Start(ProductBuild build, string name) =>
+            new(program: build.Compile(Path.Combine(folder, name), typeof(JournalProcess)));
+    }
+
+    private static async Task<int> Compare(
+        JournalProcesses raft, JournalProcesses other, int writer, string name, int rounds)
+    {
         var follower = await raft.Follower();
         Console.WriteLine($"events of {JournalProcess.EventBytes} bytes; medians of {rounds} rounds");
         await ByTurns($"store long {Recovered}", 1);
@@ -30,15 +49,15 @@ internal static class BesideSql
         var recoveries = await ByTurns("recover long", rounds * 5);
         Show($"recovery of {Recovered:N0} events", "ms", recoveries, seen => seen[1]);
         Show("from Persist to a live query", "ms", await ByTurns($"delay {DelaySamples}", rounds), seen => seen[0]);
-        return recoveries.TrueForAll(one => one.Raft[0] == Recovered && one.Sql[0] == Recovered) ? 0 : 1;
+        return recoveries.TrueForAll(one => one.Raft[0] == Recovered && one.Other[0] == Recovered) ? 0 : 1;
 
-        // Four processes compile their busy methods on the same cores, and go on during the turn of the other side.
+        // All processes compile their busy methods on the same cores, and go on during the turn of the other side.
         async Task WarmUp()
         {
             for (var (turn, before) = (0, 0.0); turn < MostWarmUps; turn++)
             {
                 await ByTurns($"write 200 {Seconds} 1 {(turn % 2 == 0 ? "plain" : "tags")}", 1);
-                var compiled = await raft.CompiledSeconds() + await sql.CompiledSeconds();
+                var compiled = await raft.CompiledSeconds() + await other.CompiledSeconds();
                 if (compiled - before < Seconds / 10.0)
                     return;
                 before = compiled;
@@ -55,22 +74,23 @@ internal static class BesideSql
             Show(what, "events/s", turns, seen => seen[0] / seen[1], $" | {cpu:F0} µs of CPU each, on all three nodes");
         }
 
-        async Task<List<(double[] Raft, double[] Sql)>> ByTurns(string line, int times)
+        async Task<List<(double[] Raft, double[] Other)>> ByTurns(string line, int times)
         {
             List<(double[], double[])> turns = [];
             while (turns.Count < times)
-                turns.Add((await raft.Ask(follower, line), await sql.Ask(0, line)));
+                turns.Add((await raft.Ask(follower, line), await other.Ask(writer, line)));
             return turns;
         }
-    }
 
-    private static void Show(
-        string what, string unit, List<(double[] Raft, double[] Sql)> turns, Func<double[], double> figure,
-        string more = "")
-    {
-        var (raft, sql) = (Median(turns.Select(one => one.Raft)), Median(turns.Select(one => one.Sql)));
-        Console.WriteLine($"{what} | raft {raft:N0} {unit} | sql {sql:N0} {unit} | ratio {raft / sql:G3}{more}");
+        void Show(
+            string what, string unit, List<(double[] Raft, double[] Other)> turns, Func<double[], double> figure,
+            string more = "")
+        {
+            var (ours, theirs) = (Median(turns.Select(one => one.Raft)), Median(turns.Select(one => one.Other)));
+            Console.WriteLine(
+                $"{what} | raft {ours:N0} {unit} | {name} {theirs:N0} {unit} | ratio {ours / theirs:G3}{more}");
 
-        double Median(IEnumerable<double[]> all) => all.Select(figure).Order().ElementAt(turns.Count / 2);
+            double Median(IEnumerable<double[]> all) => all.Select(figure).Order().ElementAt(turns.Count / 2);
+        }
     }
 }

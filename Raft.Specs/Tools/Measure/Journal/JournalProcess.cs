@@ -11,28 +11,29 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Raft.Actors.Protocol;
 using Raft.Persistence;
-using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// A process with persistent actors, on whichever journal its settings name. It answers each line of its input with a
-/// line of numbers, and ends with its input.
+/// line of numbers, and ends with its input. It is also compiled with releases, so it uses only the public API.
 /// </summary>
 internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received)
 {
     public const string Verb = "journal-process", Answer = "= ";
     public const int EventBytes = 200;
 
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
     private static string NewName => $"account-{Guid.NewGuid():n}"[..16];
 
     private string Plugin => system.Settings.Config.GetString("akka.persistence.journal.plugin");
 
-    public static async Task<int> Run(string file)
+    public static async Task<int> Run(string file, Config? plugin = null)
     {
         CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
         var config = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(file))
-            .WithFallback(RaftPersistence.DefaultConfig()).WithFallback(SqlPlugin.Defaults());
+            .WithFallback(RaftPersistence.DefaultConfig()).WithFallback(plugin ?? Config.Empty);
         using var received = config.GetBoolean("counts-bytes") ? new ReceivedBytes() : null;
         var system = ActorSystem.Create("journal", config);
         var process = new JournalProcess(system, received);
@@ -55,7 +56,7 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
         ["delay", var samples] => [await Delay(Number(samples))],
         ["compiled"] => [System.Runtime.JitInfo.GetCompilationTime().TotalSeconds],
         ["received"] => [await received!.Next()],
-        _ => await RaftPersistence.Get(system).Client.Status(Wait.Limit) is var status
+        _ => await RaftPersistence.Get(system).Client.Status(Limit) is var status
             ? [status.Role == NodeRole.Leader ? 1 : 0, status.AppliedIndex, status.StateBytes ?? 0, status.Term]
             : [],
     };
@@ -72,7 +73,7 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
 
     private async Task<int> Write(IActorRef actor, Load load)
     {
-        var written = await actor.Ask<int>(load, Wait.Limit);
+        var written = await actor.Ask<int>(load, Limit);
         system.Stop(actor);
         return written;
     }
@@ -95,8 +96,8 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
         {
             await Task.Delay(Random.Shared.Next(1000));
             var (begun, before) = (Stopwatch.GetTimestamp(), i);
-            await actor.Ask<int>(new Load(tag, 1, done => done == before), Wait.Limit);
-            var at = await arrived.Reader.ReadAsync().AsTask().WaitAsync(Wait.Limit);
+            await actor.Ask<int>(new Load(tag, 1, done => done == before), Limit);
+            var at = await arrived.Reader.ReadAsync().AsTask().WaitAsync(Limit);
             delays.Add(Stopwatch.GetElapsedTime(begun, at).TotalMilliseconds);
         }
 
@@ -107,7 +108,7 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
     private async Task<IActorRef> Start(string id)
     {
         var actor = system.ActorOf(Props.Create(() => new Writer(id)));
-        await actor.Ask<int>(Load.None, Wait.Limit);
+        await actor.Ask<int>(Load.None, Limit);
         return actor;
     }
 

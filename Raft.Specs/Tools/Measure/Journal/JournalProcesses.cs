@@ -8,11 +8,14 @@ internal sealed class JournalProcesses : IAsyncDisposable
 {
     private readonly TempFolder _folder = TempFolder.Create("journal");
     private readonly Dictionary<string, string> _variables = [];
+    private readonly string? _program;
 
     /// <summary>Starts three nodes with the default settings.</summary>
     /// <param name="heapBytes">The limit of each heap, or 0. With one, the processes also count their bytes.</param>
-    public JournalProcesses(long heapBytes = 0)
+    /// <param name="program">A program that runs <see cref="JournalProcess"/>, or null for this one.</param>
+    public JournalProcesses(long heapBytes = 0, string? program = null)
     {
+        _program = program;
         if (heapBytes > 0)
             _variables["DOTNET_GCHeapHardLimit"] = $"{heapBytes:x}";
         int[] ports = [FreePort.Next(), FreePort.Next(), FreePort.Next()];
@@ -75,6 +78,8 @@ internal sealed class JournalProcesses : IAsyncDisposable
         var file = $"{FolderOf(node)}.conf";
         if (settings is not null)
             File.WriteAllText(file, $"akka.loglevel = WARNING\n{settings}");
-        return HostProcess.StartSpecs(_variables, JournalProcess.Verb, file);
+        return _program is null
+            ? HostProcess.StartSpecs(_variables, JournalProcess.Verb, file)
+            : HostProcess.StartVersion(_program, file);
     }
 }
