@@ -37,7 +37,7 @@ internal sealed class TableAccess(
     {
         ArgumentNullException.ThrowIfNull(row);
         var tables = ToChange();
-        var (name, json, old) = Find(tables, key);
+        var ((name, old), json) = (Find(tables, key), release.Format.WriteValue(key, keyType));
         if (name.Name.Length - tables.Binding[Name].Stored.Prefix.Length > TableLimits.KeyBytes)
             throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
@@ -54,7 +54,7 @@ internal sealed class TableAccess(
     public bool Remove(object key)
     {
         var tables = ToChange();
-        if (Find(tables, key) is not (var name, _, { } old))
+        if (Find(tables, key) is not (var name, { } old))
             return false;
         var table = tables.Binding[Name];
         if (!table.Row.KnowsAll)
@@ -188,13 +188,15 @@ internal sealed class TableAccess(
         return tables;
     }
 
-    private (Row Key, byte[] Json, Row? Old) Find(TableTransaction tables, object key)
+    private (Row Key, Row? Old) Find(TableTransaction tables, object key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var (table, json) = (tables.Binding[Name], release.Format.WriteValue(key, keyType));
-        var name = new CompactWriter().Raw(table.Stored.Prefix).Key(StoredJson.Parse(json), table.Key.Stored).Written;
-        var wanted = Row.Key(TableHead.Data, name);
-        return (wanted, json, tables.Charge(tables.Rows.Find(wanted)));
+        var table = tables.Binding[Name];
+        var name = new CompactWriter(24).Raw(table.Stored.Prefix);
+        if (name.UsualKey(key, table.Key.Stored) is null)
+            name.Key(StoredJson.Parse(release.Format.WriteValue(key, keyType)), table.Key.Stored);
+        var wanted = Row.Key(TableHead.Data, name.Written);
+        return (wanted, tables.Charge(tables.Rows.Find(wanted)));
     }
 
     private object Read(TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Type type)

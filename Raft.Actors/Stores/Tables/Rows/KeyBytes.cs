@@ -37,6 +37,17 @@ internal static class KeyBytes
         return next;
     }
 
+    /// <summary>The bytes of <see cref="Key"/> for the usual keys, without their JSON. Otherwise null.</summary>
+    public static CompactWriter? UsualKey(this CompactWriter to, object key, Shape shape) => (key, shape) switch
+    {
+        (_, { Kind: not ShapeKind.Atom }) => null,
+        (int number, { Type: nameof(Int32) }) => to.Byte(NotNull).Integer(number),
+        (long number, { Type: nameof(Int64) }) => to.Byte(NotNull).Integer(number),
+        (string text, { Type: nameof(String) }) => to.Byte(NotNull).Characters(text).Byte(0),
+        (Guid id, { Type: nameof(Guid) }) => to.Byte(NotNull).Raw(id.ToByteArray(bigEndian: true)),
+        _ => null,
+    };
+
     public static CompactWriter Key(this CompactWriter to, JsonElement value, Shape shape)
     {
         if (value.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined)

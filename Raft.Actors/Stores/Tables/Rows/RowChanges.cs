@@ -20,16 +20,6 @@ internal sealed class RowChanges(RowTree? rows = null)
     public void Put(Row row) =>
         Bytes += TableResult.SizeOf(row) - (_rows.Put(row) is { } old ? TableResult.SizeOf(old) : 0);
 
-    /// <summary>Removes a change, unless a later one has replaced it.</summary>
-    public void Remove(Row row)
-    {
-        if (Find(row) == row)
-        {
-            _rows.Remove(row);
-            Bytes -= TableResult.SizeOf(row);
-        }
-    }
-
     /// <summary>The changes from one key up to another, which no row has.</summary>
     public IEnumerable<Row> Between(Row low, Row high, bool isDescending) => _rows
         .From(isDescending ? high : low, isDescending ? Row.Backward : Row.Forward)
@@ -42,7 +32,10 @@ internal sealed class RowChanges(RowTree? rows = null)
 /// </summary>
 internal sealed class UnappliedResults
 {
+    private const int MostAppliedBytes = 256 << 10;
+
     private readonly Queue<(long Index, long Term, TableResult Result)> _waiting = new();
+    private long _appliedBytes;
 
     public RowChanges Rows { get; private set; } = new();
 
@@ -64,10 +57,7 @@ internal sealed class UnappliedResults
         // The same index and term mean the same log up to here (§5.3).
         if (_waiting.TryDequeue(out var first) && (first.Index, first.Term) == (context.Index, context.Term)
             && _waiting.Count > 0)
-        {
-            foreach (var row in first.Result.Rows)
-                Rows.Remove(row);
-        }
+            Forget(first.Result);
         else if (Latest is not null)
             Clear();
     }
@@ -75,6 +65,16 @@ internal sealed class UnappliedResults
     public void Clear()
     {
         _waiting.Clear();
-        (Rows, Latest) = (new(), null);
+        (Rows, Latest, _appliedBytes) = (new(), null, 0);
+    }
+
+    /// <summary>Applied rows do no harm here, and usually the end of their batch soon clears all.</summary>
+    private void Forget(TableResult applied)
+    {
+        if ((_appliedBytes += applied.Rows.Sum(TableResult.SizeOf)) < Math.Max(MostAppliedBytes, Bytes / 2))
+            return;
+        (Rows, _appliedBytes) = (new(), 0);
+        foreach (var row in _waiting.SelectMany(one => one.Result.Rows))
+            Rows.Put(row);
     }
 }

@@ -9,6 +9,7 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
     private const int FirstChunk = 4, MaxChunk = 512, MaxChunkBytes = 1 << 20;
 
     private Exception? _diskFailure;
+    private Row? _lastFound;                    // a handler often sets the row that it has just read
 
     /// <summary>Its own changes. Assign an earlier copy to undo the later ones.</summary>
     public RowChanges Changes { get; set; } = new();
@@ -33,9 +34,11 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
     {
         if (((asOf ?? Changes).Find(key) ?? unapplied?.Find(key)) is { } changed)
             return changed.IsDeleted ? null : changed;
+        if (_lastFound?.Table.Number == key.Table.Number && Row.Order.Compare(_lastFound, key) == 0)
+            return _lastFound;
         try
         {
-            return applied.Find(key);
+            return _lastFound = applied.Find(key);
         }
         catch (Exception broken)
         {
