@@ -160,7 +160,7 @@ internal sealed class StreamedState
 
         public Memory<byte> GetMemory(int sizeHint = 0)
         {
-            if (_buffer.WrittenCount >= 32 << 10)
+            if (_buffer.WrittenCount >= 8 << 10)
                 Flush();
             return _buffer.GetMemory(sizeHint);
         }

@@ -63,6 +63,9 @@ public sealed class EntryLog
         return index;
     }
 
+    /// <summary>The kind of an entry in memory. Unlike the indexer, this creates no object.</summary>
+    internal EntryKind KindAt(long index) => RowOf(index).Kind;
+
     /// <summary>The last index whose term is <paramref name="term"/>, or null.</summary>
     internal long? LastOfTerm(long term)
     {

@@ -92,10 +92,11 @@ internal sealed class EntryRows
     /// <param name="sum">Its <see cref="Sum"/>.</param>
     public readonly struct Row(LogEntry entry, long sum)
     {
-        private readonly EntryKind _kind = entry.Kind;
         private readonly long _clockMs = entry.ClockMs;
         private readonly long _session = entry.Session, _sequence = entry.Sequence, _acknowledged = entry.Acknowledged;
         private readonly ClusterConfiguration? _configuration = entry.Configuration;
+
+        public EntryKind Kind { get; } = entry.Kind;
 
         public long Term { get; } = entry.Term;
 
@@ -115,7 +116,7 @@ internal sealed class EntryRows
         {
             Index = index,
             Term = Term,
-            Kind = _kind,
+            Kind = Kind,
             ClockMs = _clockMs,
             Session = _session,
             Sequence = _sequence,

@@ -285,7 +285,7 @@ internal sealed class Succession : ICaller
     {
         var (log, hasSome) = (Ledger.Log, false);
         for (var at = log.BaseIndex + 1; at <= end && !hasSome; at++)
-            hasSome = log[at].Kind == EntryKind.Command;
+            hasSome = log.KindAt(at) == EntryKind.Command;
         return hasSome;
     }
 
