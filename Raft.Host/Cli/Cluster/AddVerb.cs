@@ -11,6 +11,9 @@ namespace Raft.Host.Cli;
 internal sealed class AddVerb : MembershipVerb
 {
     private const string GoesOn = "The change goes on, and both nodes log its progress";
+    private const int LooksForAReport = 15;
+
+    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     private readonly Argument<string> _node = new("NODE") { Description = "Its name (raft.node in its configuration)" };
 
@@ -72,20 +75,37 @@ internal sealed class AddVerb : MembershipVerb
             throw new UsageException("--replace is for a set of shards. For one group, use raft add and raft remove");
         var member = new MemberBody(node, address, role, line.GetValue(_priority));
         var before = new ClusterView(await cluster.GetStatus(cancel)).Find(node);
-        for (var clock = Stopwatch.StartNew(); ;)
-        {
-            var begun = clock.Elapsed;
-            var answer = await SetMember(cluster, member, cancel);
-            if (answer.Problem.Outcome != "unknown" || answer.IsForeign
-                || await Progress(cluster, node, before, cancel) is not { } progress)
-                return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
+        var clock = Stopwatch.StartNew();
+        var answer = await SetMember(cluster, member, cancel);
 
-            // A server limits the time of each request, and a large state can take much longer.
-            WriteError(line, progress);
-            if (clock.Elapsed - begun is var took && (took.TotalSeconds < 1 || clock.Elapsed + took > TimeoutOf(line)))
-                return ExitCode.Unknown;
+        // A server limits the time of a request, but the change goes on, and a large state can take much longer.
+        for (var looks = 0; IsOpen() && clock.Elapsed + LookEvery < TimeoutOf(line); looks++)
+        {
+            await Task.Delay(LookEvery, cancel);
+            var leader = await LeaderOf(cluster, cancel);
+            if (leader is not null && (leader.Peers.FirstOrDefault(one => one.Node == node)?.Role ?? role) == role)
+            {
+                // Only the leader can confirm the change. A member that was removed meanwhile must stay so.
+                if (leader.Node == node || leader.Peers.Any(one => one.Node == node))
+                    answer = await SetMember(cluster, member, cancel) is { Ok: true } done ? done : answer;
+                break;
+            }
+
+            if (looks % LooksForAReport == 0 && Progress(cluster, leader, node, before) is { } soFar)
+                WriteError(line, soFar);
         }
+
+        if (!IsOpen() || Progress(cluster, await LeaderOf(cluster, cancel), node, before) is not { } progress)
+            return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
+
+        WriteError(line, progress);
+        return ExitCode.Unknown;
+
+        bool IsOpen() => answer.Problem.Outcome == "unknown" && !answer.IsForeign;
     }
+
+    private static async Task<StatusBody?> LeaderOf(ClusterClient cluster, CancellationToken cancel) =>
+        (await cluster.GetMemberStatus(cancel)).Nodes.FirstOrDefault(view => view.Status?.Role == "leader")?.Status;
 
     /// <summary>Says what the leader has verified, and no more.</summary>
     private static string Done(MemberBody member, HttpAnswer answer, PeerBody? before) =>
@@ -101,15 +121,12 @@ internal sealed class AddVerb : MembershipVerb
         };
 
     /// <summary>The progress of the change, from the leader; null if it is not known.</summary>
-    /// <param name="cluster">The nodes to ask.</param>
+    /// <param name="cluster">The nodes.</param>
+    /// <param name="leader">The status of their leader, or null.</param>
     /// <param name="node">The member.</param>
     /// <param name="before">The member before the change; null for a new one.</param>
-    /// <param name="cancel">Cancels the requests.</param>
-    private static async Task<string?> Progress(
-        ClusterClient cluster, string node, PeerBody? before, CancellationToken cancel)
+    private static string? Progress(ClusterClient cluster, StatusBody? leader, string node, PeerBody? before)
     {
-        var leader = (await cluster.GetMemberStatus(cancel)).Nodes
-            .FirstOrDefault(view => view.Status?.Role == "leader")?.Status;
         var join = cluster.IsEmbedded ? "raft:join=true" : "--join";
         return leader?.Peers.FirstOrDefault(peer => peer.Node == node) switch
         {

@@ -93,6 +93,22 @@ public sealed class OperatorVerbSpecs : HttpFixture
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]     // the server's limit is a minute of real time
+    public async Task An_addition_outlasts_the_time_limit_of_a_request()
+    {
+        var voter = new PeerStatus(Node(4).Node, Node(4).Address, "voter", 0, 5);
+        Status = Status! with { Role = NodeRole.Leader, Leader = Status.Node, Peers = [voter] };
+        var clock = System.Diagnostics.Stopwatch.StartNew();
+        Operations.Answer = _ => Task.FromResult<CommandAnswer>(clock.Elapsed.TotalSeconds < 70
+            ? new CommandAnswer.Unknown("no answer in time")
+            : new CommandAnswer.Committed(12, 3, default));
+
+        var added = await CliRun.Run("add", "node-4", voter.Address, "--nodes", Nodes, "--timeout", "5m");
+
+        Assert.Equal(0, added.Code);
+    }
+
+    [Fact]
     public async Task Leadership_is_transferred()
     {
         Assert.Equal(new CliRun(0, "node-1 leads\n", ""), await Run("transfer", "node-1"));
