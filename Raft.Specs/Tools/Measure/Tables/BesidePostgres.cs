@@ -1,3 +1,4 @@
+using System.Runtime;
 using Raft.Host.Configuration;
 using Raft.Specs.Tools.Fixtures;
 using static Raft.Specs.Tools.Measure.Reservations;
@@ -47,6 +48,16 @@ internal sealed class BesidePostgres : IAsyncDisposable
         await _single.DisposeAsync();
     }
 
+    private static async Task WarmUp(Func<Task> load, Func<Task<double>> compiledSeconds)
+    {
+        for (var (turn, isBusy) = (0, true); isBusy && turn < MostWarmUps; turn++)
+        {
+            var before = await compiledSeconds();
+            await load();
+            isBusy = await compiledSeconds() - before > Seconds / 10.0;
+        }
+    }
+
     private async Task Start(bool isAlone)
     {
         await _tables.Bootstrap();
@@ -64,7 +75,9 @@ internal sealed class BesidePostgres : IAsyncDisposable
 
     private async Task Compare(Work load, int rounds)
     {
-        List<Entrant> all = [await Tables(load)];
+        List<Entrant> all = [await Tables(load, isOnLeader: true)];
+        if (load.Among > 1)
+            all.Add(await Tables(load, isOnLeader: false));
         if (_databases.Count > 0)
         {
             Func<PostgresShop, Task<bool>> call = load.IsRead
@@ -83,24 +96,18 @@ internal sealed class BesidePostgres : IAsyncDisposable
         all.ForEach(entrant => Console.WriteLine(entrant.Describe(all[0])));
     }
 
-    private async Task<Entrant> Tables(Work load)
+    private async Task<Entrant> Tables(Work load, bool isOnLeader)
     {
         var path = $"{(load.IsRead ? "read" : "reserve")}?callers={load.Callers}&among={load.Among}&seconds={Seconds}";
-        for (var (turn, isBusy) = (0, true); isBusy && turn < MostWarmUps; turn++)
-        {
-            var before = await Compiled();
-            await Call(0);
-            isBusy = await Compiled() - before > Seconds / 10.0;
-        }
-
+        await WarmUp(() => Call(0), Compiled);
         return new(
-            "tables", [.. _tables.Running.Values.Select(one => one.Id)],
+            isOnLeader ? "tables" : "the same on a follower", [.. _tables.Running.Values.Select(one => one.Id)],
             async measure => await measure(() => Call(load.Callers > 1 ? SnapshotEntries : 0)));
 
         async Task<double> Compiled() => (await _tables.Facts()).Sum(node => node.CompiledSeconds);
 
         async Task<TimedCalls> Call(int least) =>
-            Count(_tables, load, await _tables.AtLeader<TimedCalls>($"{path}&least={least}"));
+            Count(_tables, load, await _tables.At<TimedCalls>(isOnLeader, $"{path}&least={least}"));
     }
 
     /// <summary>Warms the client up, and finds the size of the pool that suits it best.</summary>
@@ -108,8 +115,9 @@ internal sealed class BesidePostgres : IAsyncDisposable
         string name, PostgresServer server, Work load, Func<PostgresShop, Task<bool>> call)
     {
         Dictionary<int, double> rates = [];
-        await With(load.Callers, async shop => await Call(shop, 2 * Seconds));
-        foreach (var size in load.Callers == 1 ? [1] : (int[])[2, 4, 16, 32, 64])
+        await With(load.Callers, shop => WarmUp(
+            () => Call(shop, Seconds), () => Task.FromResult(JitInfo.GetCompilationTime().TotalSeconds)));
+        foreach (var size in load.Callers == 1 ? [1] : (int[])[2, 4, 8, 16, 32, 64])
             await With(size, async shop => rates[size] = (await Call(shop, 1)).PerSecond);
         var best = rates.MaxBy(one => one.Value).Key;
         return new(

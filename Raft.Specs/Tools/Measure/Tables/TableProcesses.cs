@@ -67,8 +67,10 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
     public Task<TableProcess.Facts[]> Facts() =>
         Task.WhenAll(Running.Keys.Select(node => Get<TableProcess.Facts>(node, "facts")));
 
-    public async Task<T> AtLeader<T>(string path) =>
-        await Get<T>(Math.Max(0, Array.FindIndex(await Facts(), node => node.Leads)), path);
+    public Task<T> AtLeader<T>(string path) => At<T>(isLeader: true, path);
+
+    public async Task<T> At<T>(bool isLeader, string path) =>
+        await Get<T>(Math.Max(0, Array.FindIndex(await Facts(), node => node.Leads == isLeader)), path);
 
     /// <summary>Runs a command of the program <c>raft</c> on the group.</summary>
     public Task Operate(params string[] arguments) => Run([.. arguments, "--group", TableProcess.Group]);
