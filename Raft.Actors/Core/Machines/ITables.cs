@@ -51,6 +51,9 @@ internal interface ITables
     /// <exception cref="InvalidDataException">It is no image of tables.</exception>
     (int Version, string? Mismatch) Inspect(Stream image);
 
+    /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
+    void EmptyLog();
+
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
     bool HasChore(long clockMs);
 

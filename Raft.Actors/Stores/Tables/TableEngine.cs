@@ -164,6 +164,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         return (binding.Declared.Version, binding.Mismatch);
     }
 
+    public void EmptyLog() => Disk.Rows.EmptyLog();
+
     public bool HasChore(long clockMs)
     {
         if (TableJob.Next(_applied.Jobs, clockMs) is not null)

@@ -149,6 +149,9 @@ internal sealed class WholeImages(
         Exception? failure)
     {
         _writing = null;
+        // If this fails, the next commit tries again and reports it.
+        if (node.Abilities.Tables is { } tables)
+            thread.Background(() => node.Applier.Disk.WhileOpen(tables.EmptyLog), _ => null);
         if (failure is not null)
         {
             numbers.Delete(number);

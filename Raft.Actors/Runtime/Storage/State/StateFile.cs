@@ -143,15 +143,8 @@ internal sealed class StateFile : IDisposable
     /// <summary>Empties SQLite's log if a view has kept the last commit from doing so.</summary>
     public void EmptyLog()
     {
-        try
-        {
-            if (Writer.Checksums.NeedLog)
-                Checkpoint();
-        }
-        catch (IOException)
-        {
-            // The next commit tries again, and reports its failure.
-        }
+        if (Writer.Checksums.NeedLog)
+            Checkpoint();
     }
 
     public void Dispose() => Writer.Dispose();

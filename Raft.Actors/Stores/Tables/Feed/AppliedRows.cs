@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -24,7 +25,9 @@ internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : I
     public void Add(Row row, bool isRemoved)
     {
         _rows.Add((row, isRemoved));
-        Bytes += row.Name.Length + row.Value.Length + RowOverhead + (isRemoved ? TableResult.SharedBytes : 0);
+        // An old row may share its bytes with the other rows of its result.
+        var value = isRemoved && MemoryMarshal.TryGetArray(row.Value, out var part) ? part.Array : row.Value;
+        Bytes += row.Name.Length + value.Length + RowOverhead;
     }
 
     public List<RaftRowChange<TKey, TRow>> Of<TKey, TRow>(string table)

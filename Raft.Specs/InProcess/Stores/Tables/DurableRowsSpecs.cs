@@ -33,22 +33,6 @@ public sealed class DurableRowsSpecs : IDisposable
         }
     }
 
-    [Fact]
-    public void The_log_that_a_backups_view_has_kept_is_emptied_without_another_commit()
-    {
-        Commit([1]);
-        var log = Directory.GetFiles(_folder, "*-wal").Single();
-
-        using (_disk.OpenView())
-        {
-            Commit([2]);
-            Assert.NotEqual(0, new FileInfo(log).Length);
-            Assert.NotNull(_disk.Rows.View.Find(RowOf(2)));
-        }
-
-        Assert.Equal(0, new FileInfo(log).Length);
-    }
-
     private static Row RowOf(int key) => new(TableHead.Data, new[] { (byte)(key / 10) }, key % 10, new byte[1]);
 
     private void Commit(IEnumerable<int> keys)

@@ -211,6 +211,30 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void The_log_that_a_view_has_kept_is_emptied_after_a_backup_without_another_commit()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        var group = _ward.Leader.Group();
+        Commit(1);
+        using (((TableEngine)group.Link.Tables!).Disk.OpenView())
+            Commit(2);
+        var log = Directory.GetFiles(_ward.Leader.ImagesOf(_ward.Group).StateFolder!, "*-wal").Single();
+        Assert.NotEqual(0, new FileInfo(log).Length);
+
+        Cluster.Wait(group.Client.Backup(Ward.Limit)).Dispose();
+        _ward.Pass(1);
+
+        Assert.Equal(0, new FileInfo(log).Length);
+
+        void Commit(int key)
+        {
+            users.Send(new Put(key, $"{key}"));
+            Cluster.Wait(group.Client.TakeSnapshot(Ward.Limit));
+            _ward.Pass(1);
+        }
+    }
+
+    [Fact]
     public void An_empty_request_id_fails_its_command()
     {
         var shop = new UserTables(_ward, nodes: 1, first: () => new TableShop.Orders());

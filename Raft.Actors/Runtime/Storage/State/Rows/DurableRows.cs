@@ -35,7 +35,7 @@ internal sealed class DurableRows<THead> : IDisposable
     public IMachineView OpenView()
     {
         var reader = Rows.File!.OpenView();
-        return new WholeImage(reader, reader.View<THead>, Rows.EmptyLog);
+        return new WholeImage(reader, reader.View<THead>);
     }
 
     public void Resume(Stream changes, long index) => _opener!.Resume(
@@ -115,7 +115,7 @@ internal sealed class DurableRows<THead> : IDisposable
         }
     }
 
-    private sealed class WholeImage(RowReader? reader, Func<RowView<THead>> open, Action? closed = null) : IMachineView
+    private sealed class WholeImage(RowReader? reader, Func<RowView<THead>> open) : IMachineView
     {
         public void WriteTo(Stream target)
         {
@@ -123,10 +123,6 @@ internal sealed class DurableRows<THead> : IDisposable
             new RowImage<THead>(0, view.Head, view.All()).WriteTo(target);
         }
 
-        public void Dispose()
-        {
-            reader?.Dispose();
-            closed?.Invoke();
-        }
+        public void Dispose() => reader?.Dispose();
     }
 }

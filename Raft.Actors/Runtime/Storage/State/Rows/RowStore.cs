@@ -10,7 +10,6 @@ internal sealed class RowStore<THead> : IDisposable
     where THead : struct, IRowHead<THead>
 {
     private readonly Stack<RowReader> _idle = [];       // as many as the node runs queries at a time
-    private readonly Lock _writing = new();             // for the file; it comes before the gate
     private THead _head;
     private RowLayer _recent = new(THead.Layout);
     private RowLayer? _captured;
@@ -119,18 +118,13 @@ internal sealed class RowStore<THead> : IDisposable
     }
 
     /// <inheritdoc cref="StateFile.Shrink"/>
-    public void Shrink() => Write(() => File?.Shrink());
+    public void Shrink() => WithoutView(() => File?.Shrink());
 
     /// <inheritdoc cref="StateFile.EmptyLog"/>
-    public void EmptyLog() => Write(() =>
-    {
-        if (!_isClosed)
-            File?.EmptyLog();
-    });
+    public void EmptyLog() => WithoutView(() => File?.EmptyLog());
 
     public void Dispose()
     {
-        using var alone = _writing.EnterScope();
         lock (Gate)
         {
             _isClosed = true;
@@ -141,29 +135,27 @@ internal sealed class RowStore<THead> : IDisposable
         }
     }
 
-    private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder) => Write(() =>
+    private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
     {
+        KeepView(false);
         (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
             (_reader, _captured, HeadOnDisk) = (reader, null, changes.Head);
-    });
+        KeepView(true);
+    }
 
-    private void Write(Action change)
+    private void WithoutView(Action write)
     {
-        using var alone = _writing.EnterScope();
         KeepView(false);
-        change();
+        write();
         KeepView(true);
     }
 
     private void KeepView(bool keeps)
     {
         lock (Gate)
-        {
-            if (!_isClosed)
-                _reader?.KeepsView = keeps;
-        }
+            _reader?.KeepsView = keeps;
     }
 
     private void Discard()
