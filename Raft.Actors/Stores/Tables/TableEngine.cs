@@ -16,6 +16,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     private readonly TableRelease _release;
     private readonly TableHandlers _handlers;
     private readonly UnappliedResults _unapplied = new();
+    private readonly DeletedRuns _deleted = new();
     private readonly BlockedTimers _blocked = new();
     private volatile TableState _applied;
     private long _receiptsSeenMs;
@@ -84,7 +85,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
         {
             lock (Disk.Rows.Gate)
             {
-                var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows), before)
+                var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows, _deleted), before)
                 {
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
@@ -109,6 +110,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
             foreach (var row in result.Rows)
             {
                 var old = store.View.Find(row);
+                if (old is null && !row.IsDeleted)
+                    _deleted.Added(row);
                 if (!row.IsDeleted)
                     store.Put(row, old);
                 else if (old is not null)
@@ -131,6 +134,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     public void Load(Action<DurableRows<TableHead>> restore)
     {
         _unapplied.Clear();
+        _deleted.Clear();
         _blocked.Clear();
         restore(Disk);
         lock (Disk.Rows.Gate)
@@ -143,7 +147,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         lock (Disk.Rows.Gate)
-            return _handlers.Answer(new TableTransaction(new(Disk.Rows.View), _applied), query);
+            return _handlers.Answer(new TableTransaction(new(Disk.Rows.View, null, _deleted), _applied), query);
     }
 
     public Func<(ReadOnlyMemory<byte> Result, long Position)>? QueryInBackground(ReadOnlyMemory<byte> query) =>

@@ -4,7 +4,8 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>The rows that one request sees: its own changes, over the unapplied ones, over the applied state.</summary>
-internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? unapplied = null)
+internal sealed class RowTransaction(
+    RowView<TableHead> applied, RowChanges? unapplied = null, DeletedRuns? deleted = null)
 {
     private const int FirstChunk = 4, MaxChunk = 512, MaxChunkBytes = 1 << 20;
 
@@ -74,7 +75,7 @@ internal sealed class RowTransaction(RowView<TableHead> applied, RowChanges? una
     private IEnumerable<Row> Merged(Row low, Row high, bool isDescending, RowChanges own)
     {
         var direction = isDescending ? Row.Backward : Row.Forward;
-        var stored = applied.Merged(isDescending ? high : low, direction).TakeWhile(row => row.IsBetween(low, high));
+        var stored = (deleted ??= new()).Between(applied, low, high, direction);
         var logged = RowLayer.Over(unapplied?.Between(low, high, isDescending) ?? [], stored, direction);
         return RowLayer.Over(own.Between(low, high, isDescending), logged, direction).Where(row => !row.IsDeleted);
     }

@@ -75,6 +75,44 @@ public sealed class TableFileSpecs : TableBench, IDisposable
         Assert.All(requests, request => Assert.NotNull(DamagedFileException.In(Record.Exception(request))));
     }
 
+    [Fact]
+    public void The_head_of_a_queue_is_found_without_reading_the_removed_rows_again()
+    {
+        Load(_items, 5000, _ => "old");
+        Snapshot().Commit();
+        Do(() => Enumerable.Range(1, 4900).ToList().ForEach(key => _items.Remove(key)));
+
+        var (first, second) = (AllocatedByTake(), AllocatedByTake());
+
+        Assert.InRange(second, 0, first / 10);
+
+        long AllocatedByTake()
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            Do(() => _items.Remove(_items.Seek().First().Key));
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
+    public void Ranges_agree_with_a_sorted_set_while_runs_of_rows_go_and_single_ones_return()
+    {
+        var (random, model) = (new Random(1), new SortedSet<int>(Enumerable.Range(1, 100)));
+        for (var round = 0; round < 400; round++)
+        {
+            var adds = round % 20 == 0 || random.Next(2) == 0;
+            var keys = round % 20 == 0 ? Enumerable.Range(0, 150) : Enumerable.Range(random.Next(150), adds ? 1 : 30);
+            Do(() => keys.ToList().ForEach(adds ? key => _items.Set(key, "new") : key => _items.Remove(key)));
+            (adds ? model.UnionWith : (Action<IEnumerable<int>>)model.ExceptWith)(keys);
+            if (round % 20 == 0 || round % 37 == 0)
+                Snapshot().Commit();
+
+            var (low, high) = (random.Next(75), random.Next(75, 150));
+            Assert.Equal(model.GetViewBetween(low, high), Keys(() => _items.Seek().From(low).Through(high)));
+            Assert.Equal(model.GetViewBetween(0, high).Reverse(), Keys(() => _items.Seek().Through(high).Descending()));
+        }
+    }
+
     private IStateChanges Snapshot() => Engine.Disk.CaptureChanges(Index)!;
 
     private T Use<T>(Func<FileStream, T> use)
