@@ -153,8 +153,7 @@ public abstract class RaftMachine : IObjectMachine
         where TCommand : IRaftCommand<TReply>
     {
         Core.Handlers.AddCommand(new(typeof(TCommand), typeof(TReply), command => handler((TCommand)command)));
-        if (!KeepsReceipts
-            && StoredRecord.Of(typeof(TCommand)).Members.Any(member => member.Mark<RaftOnceAttribute>() is not null))
+        if (!KeepsReceipts && MemberMarks.WithInterfaces<RaftOnceAttribute>(typeof(TCommand)).Any())
             throw new InvalidOperationException(
                 $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "
                 + "the ids in your state");

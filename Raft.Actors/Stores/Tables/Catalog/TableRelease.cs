@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Raft.Actors.Machines;
@@ -20,8 +21,7 @@ internal sealed class TableRelease(MachineCore core)
     private const string KeyRule = $"{KeyOrder.Rule}, without a JsonConverter or [Flags]";
 
     // Each node, shard and repair creates a machine, and describing a type runs its constructors.
-    private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<
-        JsonFormat, ConcurrentDictionary<Type, Shape>> Shapes = [];
+    private static readonly ConditionalWeakTable<JsonFormat, ConcurrentDictionary<Type, Shape>> Shapes = [];
 
     private readonly List<Shape> _tables = [];
     private readonly List<TableIndex> _indexes = [];
@@ -55,6 +55,9 @@ internal sealed class TableRelease(MachineCore core)
             name, ShapeKind.Collection, Shape.Map,
             [Checked(key, $"A key of {name}"), Checked(row, $"A row of {name}")]);
         Require(IsKey(table.Parts[0]), $"{TypeNames.Show(key)} cannot be the key of {name}. {KeyRule}");
+        Require(
+            !HasSwappableTuple(row),
+            $"The rows of {name} are tuples whose elements a later release could swap unnoticed. Use a record");
         if (IndexedMembers.ProblemOf(row) is { } problem)
             throw new InvalidOperationException(problem);
         var indexes = IndexedMembers.Of(row).ToDictionary(
@@ -113,6 +116,11 @@ internal sealed class TableRelease(MachineCore core)
             $"The versions of drops and fills must count up from {oldest + 1}. If you have deleted those of a version, "
             + "write Succeeds(thatVersion)");
         var paths = PathsIn(root, "").ToHashSet();
+        _tables.ForEach(CheckUniqueMarks);
+        foreach (var path in _unrelated)
+            Require(
+                !paths.Contains(path),
+                $"Unrelated(\"{path}\") names what this release declares, so it would hide a rename. Remove the line");
         foreach (var step in _steps.Where(step => step.Kind == StepKind.Drop))
             Require(
                 !paths.Contains(step.Path),
@@ -133,6 +141,14 @@ internal sealed class TableRelease(MachineCore core)
             throw new InvalidOperationException(problem);
     }
 
+    private static IEnumerable<Type> RecordsIn(Shape shape) => shape.Flatten()
+        .Where(part => part.Kind is ShapeKind.Record or ShapeKind.Subclass).Select(part => part.Source!).Distinct();
+
+    // Only a property keeps the names of a tuple's elements at runtime.
+    private static bool HasSwappableTuple(Type row) =>
+        (row.IsAssignableTo(typeof(ITuple)) && row.GenericTypeArguments.CountBy(type => type).Any(one => one.Value > 1))
+        || row.GenericTypeArguments.Any(HasSwappableTuple);
+
     // Which of two names of one number gets written can change with the next member.
     private static bool IsKey(Shape shape) => KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape)
         && shape.Flatten()
@@ -145,12 +161,19 @@ internal sealed class TableRelease(MachineCore core)
     {
         var shape = Checked(message.Type, message.Type.Name);
         CheckUnversioned(message.Reply, $"{message.Type.Name}'s reply", isReply: true);
-        foreach (var member in message.Kind == MessageKind.Command ? StoredRecord.Of(message.Type).Members : [])
+        if (message.Kind == MessageKind.Command)
+            AddOnceKey(message, shape);
+        return shape with { Name = TableSchema.NameOf(message.Kind, message.Name) };
+    }
+
+    private void AddOnceKey(HandledType message, Shape shape)
+    {
+        foreach (var (name, once) in MemberMarks.WithInterfaces<RaftOnceAttribute>(message.Type).Reverse()
+            .DistinctBy(one => one.On, StringComparer.OrdinalIgnoreCase))
         {
-            if (member.Mark<RaftOnceAttribute>() is not { } once)
-                continue;
-            var (place, key) = ($"{message.Type.Name}.{member.Declared.Name}",
-                shape.Parts.FirstOrDefault(part => part.CodeName == member.Declared.Name));
+            var (place, member) = ($"{message.Type.Name}.{name}", MemberMarks.MemberOf(message.Type, name!));
+            Require(member is not null, $"{place} cannot have [RaftOnce], because it is no stored property");
+            var key = shape.Parts.FirstOrDefault(part => part.CodeName == member!.Declared.Name);
             Require(key is not null && IsKey(key), $"{place} cannot have [RaftOnce]. {KeyRule}");
             Require(key!.Default is null or "null", $"{place} has [RaftOnce], so its default can only be null");
             Require(once.Hours is > 0 and <= MaxOnceHours, $"The Hours of {place} must be positive, up to ten years");
@@ -159,7 +182,28 @@ internal sealed class TableRelease(MachineCore core)
                 $"{message.Type.Name} can have only one [RaftOnce]. Use a tuple for a key of several values");
         }
 
-        return shape with { Name = TableSchema.NameOf(message.Kind, message.Name) };
+        foreach (var nested in OnceKeys.ContainsKey(message.Name) ? [] : RecordsIn(shape))
+            Require(
+                !MemberMarks.WithInterfaces<RaftOnceAttribute>(nested).Any(),
+                $"The [RaftOnce] in {nested.Name} would not protect {message.Type.Name}. Mark a property of that "
+                + "command itself");
+    }
+
+    /// <summary>A unique index must never be ignored. Another table's row may be copied into this one.</summary>
+    private void CheckUniqueMarks(Shape table)
+    {
+        var rows = _tables.Select(one => one.Parts[1].Source!).ToList();
+        foreach (var type in RecordsIn(table.Parts[1]))
+        {
+            var enforced = rows.Where(type.IsAssignableTo).SelectMany(MemberMarks.Of<RaftIndexAttribute>);
+            Require(
+                !Unique(MemberMarks.WithInterfaces<RaftIndexAttribute>(type)).Except(Unique(enforced)).Any(),
+                $"The table {table.Name} would ignore a unique [RaftIndex] of {type.Name}. Only the properties of "
+                + $"{table.Parts[1].Source!.Name} itself can have an index: declare it there, or remove it");
+        }
+
+        static IEnumerable<string> Unique(IEnumerable<(string? On, RaftIndexAttribute Mark)> marks) =>
+            marks.Where(one => one.Mark.Unique).Select(one => one.On ?? string.Join(',', one.Mark.Properties));
     }
 
     private Shape Checked(Type type, string place)

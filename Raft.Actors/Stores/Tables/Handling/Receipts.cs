@@ -26,10 +26,9 @@ internal sealed class Receipts(
             || !StoredJson.Parse(command.Json).TryGetProperty(once.Property, out var value)
             || value.ValueKind == JsonValueKind.Null)
             return null;
-        // Such a key was left out by mistake, and would make different requests look like one.
-        if (value.ValueKind == JsonValueKind.String
-            && JsonMarshal.GetRawUtf8Value(value) is var text && (text is [_, _] || text.SequenceEqual(EmptyGuid)))
-            throw new CommandFailedException($"the key {once.Property} is empty. Give each request its own, or null");
+        if (IsEmpty(value))
+            throw new CommandFailedException(
+                $"the key {once.Property} is empty, or a part of it is. Give each request its own, or null");
         var name = new CompactWriter().Byte(ByKey).Text(command.Name).Text(once.Property).Number(shape.Since);
         var limit = name.Written.Length + TableLimits.KeyBytes;
         return name.Key(value, shape).Written.Length <= limit
@@ -89,6 +88,15 @@ internal sealed class Receipts(
         value.Number(Math.Min(command.Revision, tables.Catalog.Revision)).Blob(command.Json.Span).Blob(reply.Span);
         tables.Rows.Put(key.With(value.Written));
     }
+
+    /// <summary>Such a key was left out by mistake, and would make different requests look like one.</summary>
+    private static bool IsEmpty(JsonElement key) => key.ValueKind switch
+    {
+        JsonValueKind.Object => key.EnumerateObject().Any(part => IsEmpty(part.Value)),
+        JsonValueKind.String =>
+            JsonMarshal.GetRawUtf8Value(key) is var text && (text is [_, _] || text.SequenceEqual(EmptyGuid)),
+        var other => other == JsonValueKind.Null,
+    };
 
     private static long EndOf(Row either) => new CompactReader(either.Value).Number();
 

@@ -106,9 +106,11 @@ internal sealed class TableAccess(
         try
         {
             var (row, input) = (RowIn(tables, old), RowIn(tables, old));
-            if (fill.Overwrites)
-                fill.Field.SetValue(input, null);       // a row can be filled twice, and must not build on the first
             fill.Field.SetValue(row, fill.Value(KeyIn(tables, old), input));
+            if (fill.Overwrites && !StoredJson.AreEqual(Parsed(row), Parsed(FilledAgain(row))))
+                throw tables.Fail(new(
+                    $"the fill of {Name}.{fill.Column} changes its own result, and a row can be filled twice. Compute "
+                    + "the value from other properties, or fill a new property"));
             if (MayFill(tables, old, fill))
                 Write(tables, old, TableRow.Of(old).Key, old, row);
             else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))
@@ -119,6 +121,13 @@ internal sealed class TableAccess(
         catch (Exception broken)
         {
             throw tables.Fail(new($"the fill of {Name}.{fill.Column} threw {broken.GetType().Name}: {broken.Message}"));
+        }
+
+        object FilledAgain(object row)
+        {
+            var again = RowIn(tables, old);
+            fill.Field.SetValue(again, fill.Value(KeyIn(tables, old), row));
+            return again;
         }
 
         JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));

@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Reflection;
 
 namespace Raft.Actors.Machines;
 
@@ -18,15 +17,13 @@ internal static class IndexedMembers
 {
     private const int MaxProperties = 4;
 
-    private const BindingFlags Own =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-
     /// <summary>The indexes of a record.</summary>
     /// <exception cref="NotSupportedException">One of them cannot have an index.</exception>
     public static IEnumerable<DeclaredIndex> Of(Type value) => ProblemOf(value) is { } problem
         ? throw new NotSupportedException(problem)
         : MarksOf(value).OrderByDescending(one => one.Mark.Unique)
-            .Select(one => new DeclaredIndex([.. NamesIn(one).Select(name => Find(value, name)!)], one.Mark.Unique))
+            .Select(one => new DeclaredIndex(
+                [.. NamesIn(one).Select(name => MemberMarks.MemberOf(value, name)!)], one.Mark.Unique))
             .DistinctBy(index => index.Name);
 
     /// <summary>The name of the index that some expressions select.</summary>
@@ -48,7 +45,7 @@ internal static class IndexedMembers
                 + "property must name none";
         foreach (var name in MarksOf(value).SelectMany(NamesIn))
         {
-            var problem = Find(value, name) switch
+            var problem = MemberMarks.MemberOf(value, name) switch
             {
                 null => "it is computed or abstract. Store its value in an ordinary property",
                 { Field.FieldType: var type } when !KeyOrder.Exists(type) =>
@@ -62,31 +59,9 @@ internal static class IndexedMembers
         return null;
     }
 
-    // The parameter of a written constructor usually begins with a small letter.
-    private static StoredMember? Find(Type value, string name) => StoredRecord.Of(value).Members
-        .Where(member => member.Declared.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        .MaxBy(member => member.Declared.Name == name);
-
     private static IEnumerable<string> NamesIn((string? On, RaftIndexAttribute Mark) one) =>
         one.On is null ? one.Mark.Properties : [one.On];
 
-    /// <summary>Each attribute with the name of its member, or with null if it is on the record.</summary>
-    private static IEnumerable<(string? On, RaftIndexAttribute Mark)> MarksOf(Type? type)
-    {
-        if (type is null || ValueComparer.IsOfDotNet(type))
-            return [];
-        var parameters = type.GetConstructors(Own).SelectMany(constructor => constructor.GetParameters());
-        return
-        [
-            .. MarksOf(type.BaseType),
-            .. On(null, type),
-            .. parameters.SelectMany(parameter => On(parameter.Name, parameter)),
-            .. type.GetProperties(Own).SelectMany(property => On(property.Name, property)),
-            .. type.GetFields(Own).SelectMany(field => On(StorableTypes.MemberOf(field).Name, field)),
-        ];
-
-        static IEnumerable<(string?, RaftIndexAttribute)> On(string? name, ICustomAttributeProvider owner) => owner
-            .GetCustomAttributes(typeof(RaftIndexAttribute), inherit: false)
-            .Select(mark => (name, (RaftIndexAttribute)mark));
-    }
+    private static IEnumerable<(string? On, RaftIndexAttribute Mark)> MarksOf(Type type) =>
+        MemberMarks.Of<RaftIndexAttribute>(type);
 }
