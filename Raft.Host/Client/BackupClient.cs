@@ -53,10 +53,13 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
             if (members is not { Ok: true, From: { } node })
                 return members;
             // Behind a load balancer another process may get the next request, so that one must catch up too.
-            var address = cluster.IsEmbedded ? EmbeddedGroup.Above(node.Address) : node.Address;
+            var address = AddressOf(node);
             var answer = await Download(node, address, consistency is "" ? Latest : consistency, target, cancel);
             if (answer.Problem.Detail == TakesNoConsistency)
                 answer = await Download(node, address, "", target, cancel);
+            if (HasNoImage(answer) && consistency is "" or Latest
+                && await SaveFromOther(node, target, cancel) is { } saved)
+                return saved;
             if (answer.Status != HttpStatusCode.ServiceUnavailable || attempt == MaxAttempts)
                 return answer with { From = answer.From ?? node };
         }
@@ -83,10 +86,28 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
         return first!;
     }
 
+    /// <summary>Whether the node itself could not write the backup, so that another one may succeed.</summary>
+    public static bool HasNoImage(HttpAnswer answer) =>
+        answer.Problem.Detail?.Contains(Actors.Driver.WholeImages.NotWritten, StringComparison.Ordinal) == true;
+
     private static NodeView SenderOf(HttpResponseMessage answer, NodeView asked) =>
         answer.Headers.TryGetValues(InspectionApi.NodeHeader, out var names) && asked.Status is { } status
             ? asked with { Status = status with { Node = names.First() } }
             : asked;
+
+    private Uri AddressOf(NodeView node) => cluster.IsEmbedded ? EmbeddedGroup.Above(node.Address) : node.Address;
+
+    private async Task<HttpAnswer?> SaveFromOther(NodeView failed, Receiver target, CancellationToken cancel)
+    {
+        foreach (var other in (await cluster.GetStatus(cancel)).Where(one => one.Status is not null)
+            .ExceptBy([AddressOf(failed)], AddressOf))
+        {
+            if (await Download(other, AddressOf(other), Latest, target, cancel) is { Ok: true } saved)
+                return saved;
+        }
+
+        return null;
+    }
 
     private async Task<HttpAnswer> Download(
         NodeView node, Uri address, string query, Receiver target, CancellationToken cancel)
@@ -95,7 +116,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
         await using var progress = new Timer(
             _ => report(Volatile.Read(ref received) is > 0 and var bytes
                 ? $"received {bytes >> 20} MiB"
-                : "waiting for the server to take its backup; its log shows how far it is"),
+                : $"waiting for {address.Authority} to take its backup"),
             null, ReportEvery, ReportEvery);
         var (answer, refusal) = await cluster.Open(
             address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,

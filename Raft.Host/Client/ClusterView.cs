@@ -8,6 +8,8 @@ namespace Raft.Host.Client;
 /// <param name="Nodes">The nodes.</param>
 public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
 {
+    private const int RecentMs = 3000;
+
     /// <summary>Whether any node has a leader.</summary>
     public bool HasLeader => Nodes.Any(node => node.Status?.Leader is not null);
 
@@ -56,6 +58,14 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     /// <summary>The node that leads the largest side, or null.</summary>
     internal NodeView? Leader =>
         Nodes.FirstOrDefault(node => node.Status is { Role: "leader" } && node.Status == Latest);
+
+    /// <summary>Explains the members that still answer their leader, but were too slow with their status.</summary>
+    internal IEnumerable<string> Hints =>
+        from node in Nodes
+        where node is { IsSilent: true, Name: not null } && Leader is not null
+            && Find(node.Name)?.LastHeardMs < RecentMs && Problems.All(one => one.Member != node.Name)
+        select $"{node.Name} answers the leader, but its status did not arrive in time. Its disk or its server may be "
+            + $"slow: look for {ProblemCode.DiskSlow.Name()} in its own health check";
 
     /// <summary>The answers with the problems of all members, that of <see cref="Collector"/> first.</summary>
     internal IReadOnlyList<StatusBody> Collected { get; init; } = [];

@@ -91,14 +91,18 @@ internal sealed class AddVerb : MembershipVerb
                 break;
             }
 
-            if (looks % LooksForAReport == 0 && Progress(cluster, leader, node, before) is { } soFar)
+            if (looks % LooksForAReport != 0)
+                continue;
+            if (await Misfit(cluster, node, cancel) is not null)
+                break;
+            if (Progress(cluster, leader, node, before) is { } soFar)
                 WriteError(line, soFar);
         }
 
         if (!IsOpen() || Progress(cluster, await LeaderOf(cluster, cancel), node, before) is not { } progress)
             return Report(line, answer, output => output.WriteLine(Done(member, answer, before)));
 
-        WriteError(line, progress);
+        WriteError(line, await Misfit(cluster, node, cancel) ?? progress);
         return ExitCode.Unknown;
 
         bool IsOpen() => answer.Problem.Outcome == "unknown" && !answer.IsForeign;
@@ -106,6 +110,14 @@ internal sealed class AddVerb : MembershipVerb
 
     private static async Task<StatusBody?> LeaderOf(ClusterClient cluster, CancellationToken cancel) =>
         (await cluster.GetMemberStatus(cancel)).Nodes.FirstOrDefault(view => view.Status?.Role == "leader")?.Status;
+
+    /// <summary>Why the member stays a learner until it gets another release, or null.</summary>
+    private static async Task<string?> Misfit(ClusterClient cluster, string node, CancellationToken cancel) =>
+        !cluster.IsEmbedded ? null : (await cluster.GetProblems(cancel)).Collected
+            .SelectMany(status => status.Problems ?? [])
+            .Where(problem => problem.Member == node && problem.Code == ProblemCode.TablesIncompatible.Name())
+            .Select(problem => $"{node} stays a learner until it runs another release. {problem.Message}")
+            .FirstOrDefault();
 
     /// <summary>Says what the leader has verified, and no more.</summary>
     private static string Done(MemberBody member, HttpAnswer answer, PeerBody? before) =>

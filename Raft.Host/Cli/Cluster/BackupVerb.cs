@@ -194,7 +194,9 @@ internal sealed class BackupVerb : ClientVerb
     private int Refused(ParseResult line, HttpAnswer answer)
     {
         var code = Fail(line, answer);
-        if (!WantsJson(line) && answer is { Problem.Status: 503, IsUnanswered: false }
+        if (!WantsJson(line) && BackupClient.HasNoImage(answer))
+            WriteError(line, "to ask a certain member for the backup, name only its address in --nodes");
+        else if (!WantsJson(line) && answer is { Problem.Status: 503, IsUnanswered: false }
             && !_consistency.IsStale(line))
             WriteError(line, "--consistency stale saves what one node has, which may be old");
         return code;

@@ -52,7 +52,7 @@ internal sealed class StatusVerb : ClientVerb
 
         if (view.Nodes.Any(node => node.Status is not null))
         {
-            WriteHints(line, view.Nodes.Select(node => node.Status?.Hint));
+            WriteHints(line, view.Nodes.Select(node => node.Status?.Hint).Concat(view.Hints));
             if (view.Autopilot is { } autopilot)
                 WriteError(line, $"autopilot: {autopilot}");
             if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)

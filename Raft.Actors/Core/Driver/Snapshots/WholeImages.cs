@@ -20,6 +20,8 @@ internal sealed class WholeImages(
     INodeState node, INodeThread thread, Func<LedgerSnapshot?> latestSnapshot, ChangeCommitter changes,
     IImageStore images, ImageNumbers numbers, DiskWarnings warnings)
 {
+    public const string NotWritten = "the image of the backup was not written";
+
     private const string Work = "Writing the whole state for a backup or a follower";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
@@ -159,7 +161,7 @@ internal sealed class WholeImages(
             thread.Repairs(failure);
             _tryAt = node.Now + RetryDelay;
             foreach (var (caller, _) in _backups)
-                caller.Answer(new NoAnswer($"the image of the backup was not written: {failure.Message}"));
+                caller.Answer(new NoAnswer($"on {node.Settings.Node}, {NotWritten}: {failure.Message}"));
             _backups.Clear();
             return _written is null || IsSent ? null : Forget();        // the next try may need its room
         }

@@ -33,6 +33,23 @@ public sealed class ClusterViewSpecs
         Assert.Equal(isAdvised, Assert.Single(view.Problems).Remedy.Contains("recover", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(1200, true)]
+    [InlineData(60_000, false)]
+    public void A_member_without_a_status_is_called_slow_while_it_answers_the_leader(int heardMs, bool isSlow)
+    {
+        var first = Answer("node-1", lastIndex: 7);
+        var peer = first.Status!.Peers[0] with { LastHeardMs = heardMs };
+
+        var view = new ClusterView(
+        [
+            first with { Status = first.Status with { Role = "leader", Leader = "node-1", Peers = [peer] } },
+            new(first.Address, null, StatusProbe.NoAnswer, false) { Name = peer.Node, IsSilent = true },
+        ]);
+
+        Assert.Equal(isSlow, view.Hints.Any(hint => hint.Contains("node-2 answers the leader")));
+    }
+
     [Fact]
     public void A_node_that_waits_for_its_members_is_not_a_voter()
     {
