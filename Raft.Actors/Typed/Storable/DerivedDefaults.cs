@@ -25,7 +25,7 @@ internal static class DerivedDefaults
     /// <summary>The problems of a finished contract, as sentences with the remedy.</summary>
     public static IEnumerable<string> In(JsonTypeInfo contract) =>
         from member in contract.Properties
-        where JsonContracts.VersionOf(member) > 1 && !IsParameter(contract, member)
+        where JsonContracts.VersionOf(member) > 1 && ParameterOf(contract, member) is null
         let source = SourceOf(contract, member)
         where source is not null
         select $"{TypeNames.Show(contract.Type)}.{member.Name} has [Since], so it needs a constant default for older "
@@ -33,9 +33,10 @@ internal static class DerivedDefaults
             + "it is null";
 
     // A finished contract creates its objects without the constructor, and no longer knows its members' parameters.
-    public static bool IsParameter(JsonTypeInfo contract, JsonPropertyInfo member) =>
-        member.AttributeProvider is MemberInfo own && JsonContracts.ConstructorOf(contract)?.GetParameters()
-            .Any(parameter => own.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)) == true;
+    public static ParameterInfo? ParameterOf(JsonTypeInfo contract, JsonPropertyInfo member) =>
+        JsonContracts.ConstructorOf(contract)?.GetParameters().FirstOrDefault(parameter =>
+            (member.AttributeProvider as MemberInfo)?.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)
+            == true);
 
     /// <summary>The parameter on which the initial value of a member depends, or null.</summary>
     public static ParameterInfo? SourceOf(JsonTypeInfo contract, JsonPropertyInfo member)

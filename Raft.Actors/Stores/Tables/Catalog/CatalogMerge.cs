@@ -194,7 +194,8 @@ internal sealed class CatalogMerge
         foreach (var part in added.Where(part => !isRenamed && NeedsDefault(part, path)))
             Refuse(
                 part, part.PathIn(path),
-                "is new and has no constant default, so stored data has no value for it. Give it one, such as = null. "
+                "is new and has no constant default, so stored data has no value for it. Give it one, such as = null "
+                + "in the record's parameters, and compute nothing in its initializer. "
                 + $"To compute it for stored rows, also write Fill({_catalog.Version + 1}, table, row => "
                 + $"row.{part.CodeName ?? part.Name}, (key, row) => …).");
         _added.AddRange(added.Where(part => path.Length > 0 && !part.IsChoice).Select(part => part.PathIn(path)));

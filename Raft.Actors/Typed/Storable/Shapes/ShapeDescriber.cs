@@ -124,22 +124,28 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
                 CodeName = stored.Declared.Name,
                 Since = JsonContracts.VersionOf(member),
                 Elements = string.Join(',', elements),
-                Default = HasDefault(contract, member)
+                Default = HasDefault(contract, member, stored)
                     ? JsonOf(stored.Field.GetValue(contract.CreateObject!()), member.PropertyType, special)
                     : null,
             };
         }
     }
 
-    private bool HasDefault(JsonTypeInfo contract, JsonPropertyInfo member)
+    private bool HasDefault(JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored)
     {
-        if (!isForCatalog || DerivedDefaults.IsParameter(contract, member))
+        if (!isForCatalog)
             return !member.IsRequired;
+        // An initializer can replace a parameter's null, as in Vat ?? RateOf(Country).
+        if (DerivedDefaults.ParameterOf(contract, member) is { } parameter)
+            return !member.IsRequired && (JsonContracts.DefaultOf(parameter) is not null
+                || stored.Field.GetValue(contract.CreateObject!()) is null
+                || !Initializers.Varies(contract.Type, stored, parameter));
 
         // The format requires a property whose initial value is zero or null, but that is a constant like any other.
         return member.AttributeProvider?.IsDefined(typeof(RequiredMemberAttribute), inherit: false) != true
             && JsonContracts.TryInitialValue(contract, member, out var initial)
-            && (initial is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null;
+            && (initial is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null
+            && !Initializers.Varies(contract.Type, stored, own: null);
     }
 
     private JsonSerializerOptions? SpecialOptionsOf(JsonTypeInfo contract, JsonPropertyInfo member)

@@ -74,7 +74,8 @@ internal sealed class ShapeChanges : ITypeChanges
         var name = $"{TypeNames.Show(owner)}.{part.CodeName}";
         // For a member that is computed from others, old data would get the result for zeros.
         if (before is null && part.Default is not null
-            && (DerivedDefaults.IsParameter(contract, member) || DerivedDefaults.SourceOf(contract, member) is null))
+            && (DerivedDefaults.ParameterOf(contract, member) is not null
+                || DerivedDefaults.SourceOf(contract, member) is null))
         {
             _additions.Add(name);
             return;

@@ -1,0 +1,100 @@
+using System.Reflection;
+using System.Reflection.Emit;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Reads the code of a record's constructors. Trying them with some arguments cannot prove that an initial value is
+/// constant: <c>Country == "DE" ? 19 : 0</c> gives 0 for almost all.
+/// </summary>
+internal static class Initializers
+{
+    private const byte LongPrefix = 0xFE;
+
+    private static readonly Dictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
+
+    /// <summary>Whether a member's initial value uses the clock, another member, or a parameter but its own.</summary>
+    public static bool Varies(Type record, StoredMember member, ParameterInfo? own) =>
+        record.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(one => one.GetParameters() is not [var copied] || copied.ParameterType != record)
+            .SelectMany(constructor => VaryingIn(constructor, own))
+            .Any(name => name == member.Field.Name || name == $"set_{member.Declared.Name}")
+        || (record != member.Field.DeclaringType && record.BaseType is { } above && Varies(above, member, own: null));
+
+    /// <summary>The fields and setters that get such a value. An initializer ends with its assignment.</summary>
+    private static IEnumerable<string> VaryingIn(ConstructorInfo constructor, ParameterInfo? own)
+    {
+        if (constructor.GetMethodBody() is not { } body)
+            yield break;
+        var (type, parameters) = (constructor.DeclaringType!, constructor.GetParameters());
+        var locals = body.LocalVariables.Select(local => IsClosure(local.LocalType)).ToArray();
+        var (all, varies, conditionEnd) = (Read(body.GetILAsByteArray()!).ToList(), false, 0);
+        foreach (var ((code, operand, end), (next, _, _)) in all.Zip(all.Skip(1)))
+        {
+            var used = code.OperandType is OperandType.InlineField or OperandType.InlineMethod
+                ? type.Module.ResolveMember(operand, type.GenericTypeArguments, null)
+                : null;
+            var isMember = used is FieldInfo { IsStatic: false } or MethodInfo { IsStatic: false }
+                && used.DeclaringType != typeof(object) && type.IsAssignableTo(used.DeclaringType);
+            var (name, isCleared) = (code.Name!.Split('.'), next == OpCodes.Initobj);
+            var index = name is [_, [>= '0' and <= '3' and var digit]] ? digit - '0' : operand;
+            varies |= end <= conditionEnd;
+            switch (name[0])
+            {
+                case "stfld" when isMember || IsClosure(used!.DeclaringType!):
+                case "ldflda" when isMember && isCleared:
+                case "call" or "callvirt" when isMember && used!.Name.StartsWith("set_", StringComparison.Ordinal):
+                    if (varies && isMember)
+                        yield return used!.Name;
+                    varies = false;
+                    break;
+                case "stloc":
+                case "ldloca" when isCleared:
+                    locals[index] = varies || IsClosure(body.LocalVariables[index].LocalType);
+                    break;
+                case "ldloc" or "ldloca":
+                    varies |= locals[index];
+                    break;
+                case "ldarg" or "ldarga":
+                    varies |= index > 0 && parameters[index - 1].Name != own?.Name;
+                    break;
+                case "ret" when varies:
+                    conditionEnd = int.MaxValue;
+                    break;
+                case not "switch" when varies && code.FlowControl is FlowControl.Branch or FlowControl.Cond_Branch:
+                    conditionEnd = Math.Max(conditionEnd, end + operand);
+                    break;
+                default:
+                    varies |= isMember
+                        || used?.Name is "get_Today" or "get_Now" or "get_UtcNow" or "GetUtcNow" or "GetLocalNow";
+                    break;
+            }
+        }
+    }
+
+    // It keeps the parameters that a lambda uses.
+    private static bool IsClosure(Type type) => type.Name.StartsWith("<>c__DisplayClass", StringComparison.Ordinal);
+
+    // The encoding is in ECMA-335, III.1.2.
+    private static IEnumerable<(OpCode Code, int Operand, int End)> Read(byte[] body)
+    {
+        for (var at = 0; at < body.Length;)
+        {
+            var code = Codes[body[at] == LongPrefix ? (short)((LongPrefix << 8) | body[at + 1]) : body[at]];
+            at += code.Size;
+            var (length, operand) = code.OperandType switch
+            {
+                OperandType.InlineNone => (0, 0),
+                OperandType.ShortInlineVar or OperandType.ShortInlineI => (1, body[at]),
+                OperandType.ShortInlineBrTarget => (1, unchecked((sbyte)body[at])),
+                OperandType.InlineVar => (2, BitConverter.ToUInt16(body, at)),
+                OperandType.InlineI8 or OperandType.InlineR => (8, 0),
+                OperandType.InlineSwitch => (4 + (4 * BitConverter.ToInt32(body, at)), 0),
+                _ => (4, BitConverter.ToInt32(body, at)),
+            };
+            at += length;
+            yield return (code, operand, at);
+        }
+    }
+}
