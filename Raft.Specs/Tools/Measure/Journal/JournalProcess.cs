@@ -38,7 +38,7 @@ internal sealed class JournalProcess(ActorSystem system, ReceivedBytes? received
         var system = ActorSystem.Create("journal", config);
         var process = new JournalProcess(system, received);
         if (process.Plugin == RaftPersistence.JournalId)
-            await RaftPersistence.Get(system).Node!.WhenRecovered();
+            await RaftPersistence.Get(system).Client.Status(Limit);
         while (await Console.In.ReadLineAsync() is { } line)
             Console.WriteLine(Answer + string.Join(' ', await process.Do(line.Split(' '))));
         await system.Terminate();
