@@ -66,7 +66,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (Abilities.Succession is { } versions)
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
         Abilities.Tables?.Node = settings.Node;
-        Tables = Abilities.Tables is { } tables ? new TableWatch(this, tables, _observer, Receive) : null;
+        Tables = Abilities.Tables is { } tables ? new TableWatch(this, tables, images, _observer, Receive) : null;
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
         (_disk, _timer) = (new SlowDisk(this, effects), new NodeTimer(this, effects));

@@ -65,7 +65,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             StoredVersion = node.Succession?.StoredVersion ?? node.Tables?.Report ?? 0,
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
-            Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0),
+            Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0)
+                | (node.Tables?.Shortage ?? 0),
         };
 
     /// <summary>

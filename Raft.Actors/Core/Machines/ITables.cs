@@ -55,7 +55,10 @@ internal interface ITables
     void EmptyLog();
 
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
-    bool HasChore(long clockMs);
+    bool HasChore(long clockMs, bool mayGrow = true);
+
+    /// <summary>The problem of the build or the fill that would run next if there were room.</summary>
+    IEnumerable<Symptom> Paused(string why);
 
     /// <summary>
     /// Like <see cref="IStateMachine.QueryInBackground"/>, but the function takes its view only when it runs, and also

@@ -14,6 +14,9 @@ internal enum TableRequestKind : byte
 
     /// <summary>Builds the failed index whose name follows again.</summary>
     RebuildIndex = 3,
+
+    /// <summary>A chore that only erases.</summary>
+    CleanUp = 4,
 }
 
 /// <summary>The frames of a <c>RaftTableMachine</c>, as far as code without such a machine needs them.</summary>

@@ -36,6 +36,9 @@ internal enum Shortage
 
     /// <summary>Not memory: it would rather not lead, because it is stopping or slow.</summary>
     Reluctant = 8,
+
+    /// <summary>Its disk has no room for the builds and fills of tables.</summary>
+    Disk = 16,
 }
 
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>

@@ -170,9 +170,11 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public void EmptyLog() => Disk.Rows.EmptyLog();
 
-    public bool HasChore(long clockMs)
+    public IEnumerable<Symptom> Paused(string why) => TableReports.PausedIn(_applied, why);
+
+    public bool HasChore(long clockMs, bool mayGrow = true)
     {
-        if (TableJob.Next(_applied.Jobs, clockMs) is not null)
+        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null)
             return true;
         if (Math.Abs(clockMs - _receiptsSeenMs) < ReceiptLookMs)
             return false;

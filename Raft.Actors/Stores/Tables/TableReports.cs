@@ -25,6 +25,15 @@ internal static class TableReports
             Detail = string.Join("; ", job.Problems),
         });
 
+    public static IEnumerable<Symptom> PausedIn(TableState state, string why) => state.Jobs
+        .Where(job => job is { Grows: true, RetryMs: not TableJob.Never }).Take(1)
+        .Select(job => new Symptom(
+            job.Kind == JobKind.Build ? ProblemCode.IndexFailed : ProblemCode.FillFailing, null,
+            $"The {job} is paused, because {why}.")
+        {
+            Advice = "Make more room, and the work continues.",
+        });
+
     public static IReadOnlyList<TableSummary> Summarize(TableTransaction tables) =>
     [
         .. from table in tables.Catalog.Tables

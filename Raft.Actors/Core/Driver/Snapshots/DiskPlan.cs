@@ -23,6 +23,13 @@ internal static class DiskPlan
     /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
     public static long FreeAtRest(long stateBytes) => (Spare * stateBytes) + Reserve(stateBytes);
 
+    /// <summary>
+    /// The free space below which builds and fills pause. The changes that wait in memory go into an image, SQLite's
+    /// log and the file, and the work goes on until the next measurement.
+    /// </summary>
+    public static long FreeForWork(long stateBytes, long changedBytes) =>
+        Reserve(stateBytes) + (3 * changedBytes) + (8 * LeastReserve);
+
     /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
     /// <exception cref="IOException">There is no room for the rest.</exception>
     public static void CheckWriting(long? freeBytes, long stateBytes, long writtenBytes, bool takesWrites = true) =>

@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Actors.Memory;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -10,10 +11,12 @@ namespace Raft.Actors.Driver;
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="tables">Its state machine.</param>
+/// <param name="images">Knows its free disk space.</param>
 /// <param name="observer">Gets the warning about an incompatible release.</param>
 /// <param name="submit">Handles a request like that of a client.</param>
 internal sealed class TableWatch(
-    INodeState node, ITables tables, TurnObserver observer, Action<ClientCall, ICaller> submit) : ICaller
+    INodeState node, ITables tables, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
+    : ICaller
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TransferPause = TimeSpan.FromSeconds(3);
@@ -40,7 +43,20 @@ internal sealed class TableWatch(
         !HasCatalog ? []
         : tables.Mismatch is { } why
             ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
+        : node.Role is Leader && WhyNoRoom is { } full ? tables.Symptoms.Concat(tables.Paused(full))
         : tables.Symptoms;
+
+    public Shortage Shortage =>
+        node.HasState && images.FreeBytes < DiskPlan.FreeForWork(node.Applier.StateBytes, node.Applier.UncommittedBytes)
+            ? Shortage.Disk
+            : 0;
+
+    /// <summary>Why builds and fills must leave the remaining room to the commands, or null.</summary>
+    private string? WhyNoRoom =>
+        node.Applier.StateBytes >= node.Settings.MaxStateBytes / 16 * 15 ? "the state is near raft.max-state-size"
+        : (Shortage != 0 ? node.Settings.Node : node.Memory.MemberShortOf(Shortage.Disk)) is { } member
+            ? $"the disk of {member} is almost full"
+        : null;
 
     private Replica Replica => node.Role.Replica;
 
@@ -94,11 +110,13 @@ internal sealed class TableWatch(
             return HandOver(why);
         if (tables.Fit == TableFit.Undeclared)
             Declare();
-        else if (node.ActingLeader is { } leader && node.Now >= _choreAt && tables.HasChore(leader.ClockMs(node.Now)))
+        else if (node.ActingLeader is { } leader && node.Now >= _choreAt
+            && (WhyNoRoom is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
         {
             // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
             _choreAt = TimeSpan.MaxValue;
-            var chore = new ClientCommand(TableMessages.Request(TableRequestKind.Chore));
+            var chore = new ClientCommand(
+                TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp));
             submit(new ClientCall(0, chore, 0) { IsForwarded = true }, this);
         }
 

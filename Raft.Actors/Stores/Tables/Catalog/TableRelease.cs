@@ -93,7 +93,8 @@ internal sealed class TableRelease(MachineCore core)
         var member = StoredRecord.Of(table.RowType).Members.FirstOrDefault(one => one.Declared.Name == name);
         if (member is null || ColumnOf(table.Shape, member) is not { Default: not null } column)
             throw new InvalidOperationException(
-                $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null");
+                $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null. "
+                + "For a property of a nested record, fill the one that contains it");
         AddStep(new(version, StepKind.Fill, column.PathIn(table.Name)));
         Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value, overwrite);
     }
@@ -195,11 +196,13 @@ internal sealed class TableRelease(MachineCore core)
         var rows = _tables.Select(one => one.Parts[1].Source!).ToList();
         foreach (var type in RecordsIn(table.Parts[1]))
         {
-            var enforced = rows.Where(type.IsAssignableTo).SelectMany(MemberMarks.Of<RaftIndexAttribute>);
+            var own = table.Parts[1].Source!;
+            var enforced = (type.IsAssignableTo(own) ? [own] : rows.Where(type.IsAssignableTo))
+                .SelectMany(MemberMarks.Of<RaftIndexAttribute>);
             Require(
                 !Unique(MemberMarks.WithInterfaces<RaftIndexAttribute>(type)).Except(Unique(enforced)).Any(),
                 $"The table {table.Name} would ignore a unique [RaftIndex] of {type.Name}. Only the properties of "
-                + $"{table.Parts[1].Source!.Name} itself can have an index: declare it there, or remove it");
+                + $"{own.Name} itself can have an index: declare it there, or remove it");
         }
 
         static IEnumerable<string> Unique(IEnumerable<(string? On, RaftIndexAttribute Mark)> marks) =>

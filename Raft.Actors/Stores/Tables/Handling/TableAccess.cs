@@ -46,8 +46,13 @@ internal sealed class TableAccess(
         tables.Writes(shape);
 
         // The running fill may have passed this key already. Later ones may need its results, and pass all rows then.
-        if (TableJob.RunningFill(tables.Jobs) is { } job && release.Fills[(job.Version, job.Subject)] is var fill
-            && fill.Table == this && tables.Rows.Find(name) is { } written && MayFill(tables, written, fill))
+        if (TableJob.RunningFill(tables.Jobs) is not { Pass: not FillPass.Trial } job)
+            return;
+        var fill = release.Fills[(job.Version, job.Subject)];
+        if (fill.Table != this || (fill.Overwrites && job is { Pass: FillPass.Plain, RowsDone: 0 }))
+            return;
+        var allowed = job.Pass == FillPass.Tried ? fill : fill with { Overwrites = false };
+        if (tables.Rows.Find(name) is { } written && MayFill(tables, written, allowed))
             Fill(tables, written, fill);
     }
 
@@ -110,7 +115,8 @@ internal sealed class TableAccess(
             if (fill.Overwrites && !StoredJson.AreEqual(Parsed(row), Parsed(FilledAgain(row))))
                 throw tables.Fail(new(
                     $"the fill of {Name}.{fill.Column} changes its own result, and a row can be filled twice. Compute "
-                    + "the value from other properties, or fill a new property"));
+                    + $"the value from other properties. For a random value, return row.{fill.Column} ?? …, and to "
+                    + $"leave the rows as they are, return row.{fill.Column}"));
             if (MayFill(tables, old, fill))
                 Write(tables, old, TableRow.Of(old).Key, old, row);
             else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))

@@ -11,11 +11,13 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     /// <summary>A step ends when it has read or written this much. One more row and the jobs must still fit.</summary>
     private int StepBytes => Math.Min(MaxBytes, tables.MaxResultBytes / 4);
 
-    public void Run()
+    public void Run(bool mayGrow)
     {
-        if (TableJob.Next(tables.Jobs, clockMs) is { } job)
+        if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
         {
             var next = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
+            if (job is { IsStuck: true, Pass: FillPass.Trial } && next is { IsStuck: false })
+                next = next.Begin(FillPass.Trial);      // a corrected function has not seen the earlier rows
             tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
             if (next is null && job.Kind == JobKind.Fill)
                 NoteCompleteVersion(tables);
@@ -37,6 +39,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     /// <summary>Returns the job after the step, or null if it is complete.</summary>
     private TableJob? Step(TableJob job)
     {
+        if (job is { Kind: JobKind.Fill, Pass: FillPass.Plain } && release.Fills[(job.Version, job.Subject)].Overwrites)
+            job = job.Begin(FillPass.Trial);
         var (stored, prefix, handle) = PlanOf(job);
         var (done, read, jobBytes) = (0, 0L, TableJob.WriteAll(tables.Jobs).Length);
         foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor))
@@ -50,6 +54,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                     job = job with { Problems = job.Problems.Add(violation) };
                 tables.ThrowIfFailed();
                 tables.CheckSize(jobBytes + row.Name.Length + (2 * TableResult.RowOverhead));
+                if (job.Pass == FillPass.Trial)
+                    tables.RollBack(savepoint);
             }
             catch (Exception broken)
             {
@@ -66,6 +72,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 break;
         }
 
+        if (job.Pass == FillPass.Trial)
+            return job.Begin(FillPass.Tried);
         return job.Problems.IsEmpty ? null : job with { RetryMs = TableJob.Never };
     }
 

@@ -12,6 +12,16 @@ internal enum JobKind : byte
     EraseIndex = 4,
 }
 
+/// <summary>A fill may replace stored values only after it has worked on all rows. The numbers are stored.</summary>
+internal enum FillPass : byte
+{
+    Plain = 0,
+
+    /// <summary>It fills each row, and undoes that at once.</summary>
+    Trial = 1,
+    Tried = 2,
+}
+
 /// <summary>
 /// Work that passes through many rows in small entries. It is replicated, so any leader continues it.
 /// </summary>
@@ -37,10 +47,16 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public bool IsStuck => RetryMs != 0;
 
+    public bool Grows => Kind is JobKind.Build or JobKind.Fill;
+
+    public FillPass Pass { get; init; }
+
     /// <summary>The job that takes the next step, or null.</summary>
-    public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs) => jobs.IsEmpty ? null : jobs
-        .Where(job => job.RetryMs <= clockMs && (job.Kind != JobKind.Fill || ReferenceEquals(job, RunningFill(jobs))))
-        .MinBy(job => job.Kind);
+    public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow) => jobs.IsEmpty
+        ? null
+        : jobs.Where(job => job.RetryMs <= clockMs && (mayGrow || !job.Grows))
+            .Where(job => job.Kind != JobKind.Fill || ReferenceEquals(job, RunningFill(jobs)))
+            .MinBy(job => job.Kind);
 
     /// <summary>Fills run one after the other, because one may need the values of an earlier one.</summary>
     public static TableJob? RunningFill(ImmutableArray<TableJob> jobs) =>
@@ -55,12 +71,16 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
             RowsDone = from.Number(),
             Problems = from.Texts(),
             RetryMs = from.Number(),
+            Pass = (FillPass)from.Byte(),
         });
     }
 
     public static ReadOnlyMemory<byte> WriteAll(ImmutableArray<TableJob> jobs) => new CompactWriter()
         .List(jobs, (to, job) => to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version)
-            .Blob(job.Cursor.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)).Written;
+            .Blob(job.Cursor.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte((byte)job.Pass))
+        .Written;
+
+    public TableJob Begin(FillPass pass) => this with { Pass = pass, Cursor = default, RowsDone = 0 };
 
     public override string ToString() => Kind switch
     {

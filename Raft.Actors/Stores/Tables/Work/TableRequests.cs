@@ -22,12 +22,13 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             return Declare(schema);
         tables.SetCatalog(tables.Binding.Declared);
         tables.Binding.CheckFits();
+        HotReload.Check(Schema);
         switch (request)
         {
             case null:
                 return ActivationRequest.Read(proposal) is { } order ? Activate(order) : null;
-            case (TableRequestKind.Chore, _):
-                new TableChore(release, tables, clockMs).Run();
+            case ((TableRequestKind.Chore or TableRequestKind.CleanUp) and var kind, _):
+                new TableChore(release, tables, clockMs).Run(mayGrow: kind == TableRequestKind.Chore);
                 return "background work on the tables";
             case (TableRequestKind.DropIndex, var name):
                 return DropIndex(IndexOf(name));

@@ -235,6 +235,36 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void An_index_build_waits_for_room_on_a_followers_disk_while_writes_go_on()
+    {
+        var users = new UserTables(_ward);
+        var full = Cluster.Nodes.Except([_ward.Leader, _ward.Follower]).Single();
+        full.ImagesOf(_ward.Group).FreeBytes = 30 << 20;
+        users.Send(new Put(1, "ana"));
+
+        users.Deploy(Indexed, _ward.Follower);
+
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        Assert.Contains(
+            _ward.Leader.Group().Problems(), one => one.Message(true).Contains($"disk of {full.Name} is almost full"));
+        full.ImagesOf(_ward.Group).FreeBytes = 1 << 30;
+        _ward.Pass(5);
+        Assert.Equal(1, users.Read(new Owner("ana"), _ward.Follower));
+    }
+
+    [Fact]
+    public void An_index_build_leaves_the_end_of_the_states_limit_to_commands()
+    {
+        var users = new UserTables(_ward, nodes: 1, "raft.max-state-size = 1MiB");
+        for (var key = 1; key <= 10; key++)
+            users.Send(new Put(key, "", Length: 99_000));
+
+        users.Deploy(Indexed, _ward.Leader);
+
+        Assert.Contains(_ward.Leader.Group().Problems(), one => one.Message(true).Contains("paused, because the"));
+    }
+
+    [Fact]
     public void An_empty_request_id_fails_its_command()
     {
         var shop = new UserTables(_ward, nodes: 1, first: () => new TableShop.Orders());

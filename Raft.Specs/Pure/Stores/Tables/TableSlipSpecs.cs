@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Stores.Tables;
@@ -29,6 +30,70 @@ public sealed class TableSlipSpecs : TableBench
 
         RaftTable<int, Contact> DeployFill(Func<string?, string?> change) => Deploy<Contact>((release, table) =>
             release.Fills(table, row => row.Email, (_, row) => change(row.Email), overwrite: true));
+    }
+
+    [Fact]
+    public void A_fill_that_fails_its_trial_replaces_no_value_and_blocks_no_write()
+    {
+        Load(Deploy<Price>(), 2, key => new(key == 1 ? 50 : 500));
+        var items = Deploy<Price>((release, table) =>
+            release.Fills(table, row => row.Cents, (_, row) => row.Cents / 100, overwrite: true));
+
+        Activate();
+        Do(() => items.Set(3, new(70)));
+        FinishChores();
+        Do(() => items.Set(4, new(700)));
+
+        Assert.Equal([50, 500, 70, 700], Read(() => items.Seek().Select(item => item.Value.Cents).ToArray()));
+    }
+
+    [Fact]
+    public void An_initial_value_is_a_default_only_if_it_depends_on_nothing()
+    {
+        Deploy<Sale<int>>();
+
+        var row = Engine.Schema.Root.Find("items")!.Parts[1];
+
+        Assert.Equal(
+            ["Notes", "Cleared", "Fee", "Day", "Tags", "Unset"],
+            row.Parts.Where(part => part.Default is not null).Select(part => part.Name));
+    }
+
+    [Fact]
+    public void A_value_that_a_constructor_passes_to_its_base_or_sets_under_a_condition_is_no_default()
+    {
+        Deploy<Export>();
+
+        Assert.All(Engine.Schema.Root.Find("items")!.Parts[1].Parts, part => Assert.Null(part.Default));
+    }
+
+    [Fact]
+    public void A_fill_touches_no_row_until_its_present_function_has_passed_all()
+    {
+        Load(Deploy<Price>(), 3, key => new(key));
+        var items = DeployFill(cents => cents is 1 or 2 ? cents : cents + 100);
+        Activate();
+        Do(() => items.Set(4, new(0)));
+        FinishChores();
+
+        items = DeployFill(cents => cents == 2 ? throw new FormatException() : 7);
+        ClockMs += 60_000;
+        FinishChores();
+
+        Assert.Equal([1, 2, 3, 0], Read(() => items.Seek().Select(item => item.Value.Cents).ToArray()));
+
+        RaftTable<int, Price> DeployFill(Func<int, int> change) => Deploy<Price>((release, table) =>
+            release.Fills(table, row => row.Cents, (_, row) => change(row.Cents), overwrite: true));
+    }
+
+    [Fact]
+    public void No_command_runs_after_hot_reload_has_changed_a_row()
+    {
+        var items = Deploy<Reloaded>();
+
+        HotReload.UpdateApplication([typeof(Reloaded)]);
+
+        Assert.Contains("Restart the process", NeedsUpgrade(() => Do(() => items.Set(1, new(1)))));
     }
 
     [Fact]
@@ -79,7 +144,11 @@ public sealed class TableSlipSpecs : TableBench
     {
         Assert.Contains("would not protect", Refusal(release => release.On((Wrapping _) => 0)));
         Assert.Contains("would ignore a unique", Refusal(release => release.Has<int, Visit>()));
-        Assert.Contains("would ignore a unique", Refusal(release => release.Has<int, Party>()));
+        Assert.Contains("would ignore a unique", Refusal(release =>
+        {
+            release.Has<int, Party>();
+            release.Has<int, Firm>("firms");
+        }));
         Assert.Contains("could swap", Refusal(release => release.Has<int, (int Sold, int Left)>()));
         Assert.Contains("would hide a rename", Refusal(release =>
         {
@@ -93,6 +162,59 @@ public sealed class TableSlipSpecs : TableBench
     }
 
     private sealed record Contact(string? Email = null);
+
+    private sealed record Price(int Cents = 0);
+
+    private abstract record Taxed(int Vat);
+
+    private sealed record Export : Taxed
+    {
+        public Export(string country)
+            : base(country == "DE" ? 19 : 0)
+        {
+            Country = country;
+            if (country == "DE")
+            {
+                Days = 2;
+                IsNear = true;
+            }
+        }
+
+        public string Country { get; init; }
+
+        public int Days { get; init; }
+
+        public bool IsNear { get; init; }
+    }
+
+    private sealed record Reloaded(int Fee);
+
+    private sealed record Sale<T>(
+        string Country, int Count, RaftList<int>? Lines, RaftList<T>? Notes = null, int? Rate = null)
+    {
+        public RaftList<T>? Notes { get; init; } = Notes ?? [];
+
+        public int? Rate { get; init; } = Rate ?? (Country == "DE" ? 19 : 0);
+
+        public int Vat { get; init; } = Country switch { "DE" => 19, _ => 0 };
+
+        [SuppressMessage("Performance", "CA1805", Justification = "This compiles to another instruction.")]
+        public int? Cleared { get; init; } = null;
+
+        public decimal Fee { get; init; } = 1.5m;
+
+        public bool IsLarge { get; init; } = Count > 1000;
+
+        public int Total { get; } = Lines?.Sum(line => line * Count) ?? 0;
+
+        public DateTime Made { get; init; } = DateTime.Today;
+
+        public DateOnly Day { get; init; } = new(2020, 1, 1);
+
+        public RaftList<string> Tags { get; init; } = [];
+
+        public int? Unset { get; init; }
+    }
 
     private sealed record OldInvoice(int Net);
 
