@@ -1,6 +1,5 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Storage.State;
-using Raft.Specs;
 
 namespace Raft.Specs.InProcess.Stores.Tables;
 
