@@ -246,7 +246,10 @@ internal static class JsonContracts
     /// <summary>The constructor that gives the members their initial values, or null.</summary>
     public static ConstructorInfo? ConstructorOf(JsonTypeInfo contract) =>
         contract.ConstructorAttributeProvider as ConstructorInfo
-        ?? (contract.Type.GetConstructors() is [var only] ? only : null);
+        ?? (contract.Type.GetConstructors() is [var only] ? only : null)
+        ?? contract.Type.GetConstructors().Where(_ => contract.Type.IsClass)     // a finished contract has forgotten it
+            .Where(one => one.IsDefined(typeof(JsonConstructorAttribute)) || one.GetParameters() is [])
+            .MaxBy(one => one.GetParameters().Length);
 
     /// <summary>Creates an object with made-up arguments. Returns null if that is not possible.</summary>
     public static object? Sample(JsonTypeInfo contract, Func<ParameterInfo, object?> argument)

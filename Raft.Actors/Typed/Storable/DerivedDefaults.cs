@@ -41,7 +41,9 @@ internal static class DerivedDefaults
     /// <summary>The parameter on which the initial value of a member depends, or null.</summary>
     public static ParameterInfo? SourceOf(JsonTypeInfo contract, JsonPropertyInfo member)
     {
-        if (JsonContracts.Sample(contract, JsonContracts.DefaultOf) is not { } usual)
+        // Released machines with several constructors were never checked, and must keep working.
+        if ((contract.ConstructorAttributeProvider is null && contract.Type.GetConstructors().Length > 1)
+            || JsonContracts.Sample(contract, JsonContracts.DefaultOf) is not { } usual)
             return null;
         return JsonContracts.ConstructorOf(contract)?.GetParameters().FirstOrDefault(varied =>
             ValuesOf(varied.ParameterType, 0).Any(value =>

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Actors.Machines;
 
@@ -15,12 +16,10 @@ internal static class Initializers
         .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
 
     /// <summary>Whether a member's initial value uses the clock, another member, or a parameter but its own.</summary>
-    public static bool Varies(Type record, StoredMember member, ParameterInfo? own) =>
-        record.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Where(one => one.GetParameters() is not [var copied] || copied.ParameterType != record)
-            .SelectMany(constructor => VaryingIn(constructor, own))
-            .Any(name => name == member.Field.Name || name == $"set_{member.Declared.Name}")
-        || (record != member.Field.DeclaringType && record.BaseType is { } above && Varies(above, member, own: null));
+    public static bool Varies(JsonTypeInfo record, StoredMember member, ParameterInfo? own) =>
+        (JsonContracts.ConstructorOf(record)
+            ?? record.Type.GetConstructor(BindingFlags.Instance | BindingFlags.NonPublic, [])) is { } constructor
+        && VaryingIn(constructor, own).Any(name => name == member.Field.Name || name == $"set_{member.Declared.Name}");
 
     /// <summary>The fields and setters that get such a value. An initializer ends with its assignment.</summary>
     private static IEnumerable<string> VaryingIn(ConstructorInfo constructor, ParameterInfo? own)
@@ -48,6 +47,10 @@ internal static class Initializers
                     if (varies && isMember)
                         yield return used!.Name;
                     varies = false;
+                    break;
+                case "call" when used is ConstructorInfo other && type.IsAssignableTo(other.DeclaringType):
+                    foreach (var assigned in VaryingIn(other, own: null))
+                        yield return assigned;
                     break;
                 case "stloc":
                 case "ldloca" when isCleared:

@@ -139,13 +139,13 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
         if (DerivedDefaults.ParameterOf(contract, member) is { } parameter)
             return !member.IsRequired && (JsonContracts.DefaultOf(parameter) is not null
                 || stored.Field.GetValue(contract.CreateObject!()) is null
-                || !Initializers.Varies(contract.Type, stored, parameter));
+                || !Initializers.Varies(contract, stored, parameter));
 
         // The format requires a property whose initial value is zero or null, but that is a constant like any other.
         return member.AttributeProvider?.IsDefined(typeof(RequiredMemberAttribute), inherit: false) != true
             && JsonContracts.TryInitialValue(contract, member, out var initial)
             && (initial is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null
-            && !Initializers.Varies(contract.Type, stored, own: null);
+            && !Initializers.Varies(contract, stored, own: null);
     }
 
     private JsonSerializerOptions? SpecialOptionsOf(JsonTypeInfo contract, JsonPropertyInfo member)
