@@ -63,7 +63,10 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 tables.RollBack(savepoint);
                 var problem = MachineCore.Short($"at {TableRow.Of(row).KeyText}, {broken.Message}");
                 var retryMs = job.Kind == JobKind.Build ? TableJob.Never : clockMs + RetryMs;
-                return done > 0 ? job : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs };
+                var pass = job.Pass == FillPass.Tried ? FillPass.Trial : job.Pass;      // its function may change now
+                return done > 0
+                    ? job
+                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, Pass = pass };
             }
 
             job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };

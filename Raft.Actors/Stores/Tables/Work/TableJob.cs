@@ -85,6 +85,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public override string ToString() => Kind switch
     {
         JobKind.Build => $"build of {Subject}",
+        JobKind.Fill when Pass == FillPass.Trial && !IsStuck => $"trial of the fill of {Subject}",
         JobKind.Fill => $"fill of {Subject}",
         JobKind.EraseValues => $"erasure of dropped values in {Subject}",
         _ => $"erasure of {Subject}",

@@ -87,6 +87,34 @@ public sealed class TableSlipSpecs : TableBench
     }
 
     [Fact]
+    public void A_fill_that_has_stopped_halfway_begins_again_when_it_is_corrected()
+    {
+        Load(Deploy<Seat>(), 2, key => new(key));
+        var items = DeployFill(_ => 7);
+        Activate();
+        FinishChores();
+        Do(() => items.Set(2, new(3)));
+        Assert.Equal((7, 3), Read(() => (items[1].Number, items[2].Number)));
+
+        items = DeployFill(key => 10 * key);
+        ClockMs += 60_000;
+        FinishChores();
+
+        Assert.Equal((10, 20), Read(() => (items[1].Number, items[2].Number)));
+
+        RaftTable<int, Seat> DeployFill(Func<int, int> number) => Deploy<Seat>((release, table) =>
+            release.Fills(table, row => row.Number, (key, _) => number(key), overwrite: true));
+    }
+
+    [Fact]
+    public void A_second_constructor_does_not_take_a_property_its_default()
+    {
+        Deploy<Shelf>();
+
+        Assert.Equal("3", Engine.Schema.Root.Find("items")!.Parts[1].Parts.Single().Default);
+    }
+
+    [Fact]
     public void No_command_runs_after_hot_reload_has_changed_a_row()
     {
         var items = Deploy<Reloaded>();
@@ -185,6 +213,16 @@ public sealed class TableSlipSpecs : TableBench
         public int Days { get; init; }
 
         public bool IsNear { get; init; }
+    }
+
+    private sealed record Seat([RaftIndex(Unique = true)] int Number = 0);
+
+    private sealed record Shelf()
+    {
+        public Shelf(int boards)
+            : this() => Boards = boards;
+
+        public int Boards { get; init; } = 3;
     }
 
     private sealed record Reloaded(int Fee);
