@@ -50,7 +50,7 @@ internal static partial class BenchmarkChart
         var plot = new PlotModel
         {
             Title = "Our rate, divided by that of the other side",
-            Subtitle = "median and range; to the left of 1 we are slower",
+            PlotMargins = new(420, 0, 0, 24),       // the names must also fit in a wider font
             Background = OxyColors.White,
             Culture = CultureInfo.InvariantCulture,
             DefaultFont = "Arial",
@@ -62,7 +62,7 @@ internal static partial class BenchmarkChart
         {
             Position = AxisPosition.Bottom,
             Base = 2,
-            Minimum = ratios.Min(one => one.Least) / 1.2,
+            Minimum = ratios.Min(one => one.Least) / 1.6,
             Maximum = ratios.Max(one => one.Most) * 1.6,
             MajorGridlineStyle = LineStyle.Dot,
         });
@@ -75,7 +75,7 @@ internal static partial class BenchmarkChart
             plot.Annotations.Add(new TextAnnotation
             {
                 Text = median.ToString("F2", CultureInfo.InvariantCulture),
-                TextPosition = new(most * 1.2, row),
+                TextPosition = new(median < 1 ? least / 1.25 : most * 1.25, row),
                 TextVerticalAlignment = VerticalAlignment.Middle,
                 StrokeThickness = 0,
             });
