@@ -44,6 +44,7 @@ internal static class BesideSql
         await WarmUp();
         await Rate("200 actors", $"write 200 {Seconds} 1 plain");
         await Rate("200 actors with tags", $"write 200 {Seconds} 1 tags");
+        await Rate("64 actors", $"write 64 {Seconds} 1 plain");
         await Rate("1 actor", $"write 1 {Seconds} 1 plain");
         await ByTurns("recover long", 20);
         var recoveries = await ByTurns("recover long", rounds * 5);
