@@ -220,11 +220,16 @@ internal static class JsonContracts
     }
 
     /// <summary>Gets the initial value of a property, if objects with different arguments have the same.</summary>
-    public static bool TryInitialValue(JsonTypeInfo contract, JsonPropertyInfo member, out object? initial)
+    /// <param name="contract">The contract of its record.</param>
+    /// <param name="member">The property.</param>
+    /// <param name="initial">The value.</param>
+    /// <param name="mayRefuseZeros">Whether a constructor that throws for zeros and nulls gets other arguments.</param>
+    public static bool TryInitialValue(
+        JsonTypeInfo contract, JsonPropertyInfo member, out object? initial, bool mayRefuseZeros = false)
     {
         initial = null;
-        if (Sample(contract, DefaultOf) is not { } first
-            || (Sample(contract, OtherThanZero) ?? Sample(contract, DefaultOf)) is not { } second)
+        if ((Sample(contract, DefaultOf) ?? (mayRefuseZeros ? Sample(contract, AllAre(2)) : null)) is not { } first
+            || (Sample(contract, AllAre(1)) ?? Sample(contract, DefaultOf)) is not { } second)
             return false;
         try
         {
@@ -237,10 +242,10 @@ internal static class JsonContracts
         }
     }
 
-    private static object? OtherThanZero(ParameterInfo parameter) =>
+    private static Func<ParameterInfo, object?> AllAre(int number) => parameter =>
         Type.GetTypeCode(parameter.ParameterType) is (>= TypeCode.Boolean and <= TypeCode.Decimal) or TypeCode.String
         && !parameter.ParameterType.IsEnum
-            ? Convert.ChangeType(1, parameter.ParameterType, CultureInfo.InvariantCulture)
+            ? Convert.ChangeType(number, parameter.ParameterType, CultureInfo.InvariantCulture)
             : DefaultOf(parameter);
 
     /// <summary>The constructor that gives the members their initial values, or null.</summary>

@@ -45,6 +45,7 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
         if (tables.Catalog.Revision == 0)
             tables.SetCatalog(tables.Binding.Declared);
         tables.Binding.CheckFits();
+        HotReload.Check(tables.Binding.Schema);
         using var scope = new HandlerScope(core, tables, PendingWork.Empty, null);
 
         // A query may have changed so much that the catalog's shape does not fit it.

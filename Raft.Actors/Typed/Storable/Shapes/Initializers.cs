@@ -28,7 +28,8 @@ internal static class Initializers
             yield break;
         var (type, parameters) = (constructor.DeclaringType!, constructor.GetParameters());
         var locals = body.LocalVariables.Select(local => IsClosure(local.LocalType)).ToArray();
-        var (all, varies, conditionEnd) = (Read(body.GetILAsByteArray()!).ToList(), false, 0);
+        var all = Read(body.GetILAsByteArray()!).Where(one => one.Code != OpCodes.Nop).ToList();
+        var (varies, conditionEnd) = (false, 0);
         foreach (var ((code, operand, end), (next, _, _)) in all.Zip(all.Skip(1)))
         {
             var used = code.OperandType is OperandType.InlineField or OperandType.InlineMethod
@@ -61,6 +62,11 @@ internal static class Initializers
                     break;
                 case "ldarg" or "ldarga":
                     varies |= index > 0 && parameters[index - 1].Name != own?.Name;
+                    break;
+                case "throw" when next == OpCodes.Ldarg_0:          // a check of an argument has ended
+                case "call" when used is MethodInfo { IsStatic: true } check && check.ReturnType == typeof(void)
+                    && next == OpCodes.Ldarg_0:
+                    varies = false;
                     break;
                 case "ret" when varies:
                     conditionEnd = int.MaxValue;

@@ -124,27 +124,27 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
                 CodeName = stored.Declared.Name,
                 Since = JsonContracts.VersionOf(member),
                 Elements = string.Join(',', elements),
-                Default = HasDefault(contract, member, stored)
-                    ? JsonOf(stored.Field.GetValue(contract.CreateObject!()), member.PropertyType, special)
+                Default = TryDefault(contract, member, stored, out var value)
+                    ? JsonOf(value, member.PropertyType, special)
                     : null,
             };
         }
     }
 
-    private bool HasDefault(JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored)
+    private bool TryDefault(JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored, out object? value)
     {
+        value = member.IsRequired ? null : stored.Field.GetValue(contract.CreateObject!());
         if (!isForCatalog)
             return !member.IsRequired;
         // An initializer can replace a parameter's null, as in Vat ?? RateOf(Country).
         if (DerivedDefaults.ParameterOf(contract, member) is { } parameter)
-            return !member.IsRequired && (JsonContracts.DefaultOf(parameter) is not null
-                || stored.Field.GetValue(contract.CreateObject!()) is null
+            return !member.IsRequired && (JsonContracts.DefaultOf(parameter) is not null || value is null
                 || !Initializers.Varies(contract, stored, parameter));
 
         // The format requires a property whose initial value is zero or null, but that is a constant like any other.
         return member.AttributeProvider?.IsDefined(typeof(RequiredMemberAttribute), inherit: false) != true
-            && JsonContracts.TryInitialValue(contract, member, out var initial)
-            && (initial is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null
+            && JsonContracts.TryInitialValue(contract, member, out value, mayRefuseZeros: true)
+            && (value is not null || member.IsGetNullable) && DerivedDefaults.SourceOf(contract, member) is null
             && !Initializers.Varies(contract, stored, own: null);
     }
 

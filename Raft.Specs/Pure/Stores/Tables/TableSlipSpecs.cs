@@ -115,13 +115,24 @@ public sealed class TableSlipSpecs : TableBench
     }
 
     [Fact]
-    public void No_command_runs_after_hot_reload_has_changed_a_row()
+    public void No_handler_runs_after_hot_reload_has_changed_a_row()
     {
         var items = Deploy<Reloaded>();
 
         HotReload.UpdateApplication([typeof(Reloaded)]);
 
         Assert.Contains("Restart the process", NeedsUpgrade(() => Do(() => items.Set(1, new(1)))));
+        Assert.Contains("Restart the process", NeedsUpgrade(() => Read(() => items.Count)));
+    }
+
+    [Fact]
+    public void A_row_whose_constructor_checks_its_arguments_can_gain_properties()
+    {
+        Load(Deploy<Contact>(), 1, _ => new("ana"));
+
+        var items = Deploy<CheckedContact>();
+
+        Assert.Equal((null, 1, 2, 3), Read(() => (items[1].Age, items[1].Rank, items[1].Tries, items[1].Days)));
     }
 
     [Fact]
@@ -190,6 +201,29 @@ public sealed class TableSlipSpecs : TableBench
     }
 
     private sealed record Contact(string? Email = null);
+
+    private sealed record CheckedContact
+    {
+        public CheckedContact(string email)
+        {
+            ArgumentException.ThrowIfNullOrEmpty(email);
+            Tries = 2;
+            if (email.Length > 100)
+                throw new ArgumentException("too long", nameof(email));
+            Days = 3;
+            Email = email.Trim();
+        }
+
+        public string Email { get; init; }
+
+        public int? Age { get; init; }
+
+        public int Rank { get; init; } = 1;
+
+        public int Tries { get; init; }
+
+        public int Days { get; init; }
+    }
 
     private sealed record Price(int Cents = 0);
 
