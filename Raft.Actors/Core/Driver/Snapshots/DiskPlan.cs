@@ -18,7 +18,7 @@ internal static class DiskPlan
     /// <summary>For a second image while the first is still read, or the damaged file that a repair keeps.</summary>
     private const int Spare = 2;
 
-    private const long LeastReserve = 8 << 20;
+    private const long LeastReserve = 8 << 20, LeastChanges = 1 << 20;
 
     /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
     public static long FreeAtRest(long stateBytes) => (Spare * stateBytes) + Reserve(stateBytes);
@@ -29,6 +29,11 @@ internal static class DiskPlan
     /// </summary>
     public static long FreeForWork(long stateBytes, long changedBytes) =>
         Reserve(stateBytes) + (3 * changedBytes) + (8 * LeastReserve);
+
+    /// <summary>Whether only the changes in memory hold up that work, so that a snapshot may let it go on.</summary>
+    public static bool WorkAwaitsSnapshot(long? freeBytes, long stateBytes, long changedBytes) =>
+        changedBytes > LeastChanges && freeBytes < FreeForWork(stateBytes, changedBytes)
+        && freeBytes >= FreeForWork(stateBytes, LeastChanges);
 
     /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
     /// <exception cref="IOException">There is no room for the rest.</exception>

@@ -17,6 +17,11 @@ internal sealed class SnapshotHealth(
     /// <summary>Why the last snapshot was not saved, or null.</summary>
     public Exception? Failure { get; set; }
 
+    /// <summary>See <see cref="DiskPlan.WorkAwaitsSnapshot"/>.</summary>
+    public bool WorkAwaitsSnapshot => node.HasState && node.Abilities.Tables is not null
+        && DiskPlan.WorkAwaitsSnapshot(images.FreeBytes, node.Applier.StateBytes, node.Applier.UncommittedBytes)
+        && pace.Allows(node.Applier.AppliedIndex, kept.Latest);
+
     /// <summary>
     /// An estimate of the room for the next image. Changes are written twice: into the image, and into the state's
     /// files. A whole image takes the place of the older one, and may have grown by the commands since the latest.

@@ -129,7 +129,7 @@ internal sealed class SnapshotManager
         | (_pace.IsDueForVersion(Latest) ? SnapshotReasons.Version : 0)
         | (_pace.IsDueAfterInstall(Latest) ? SnapshotReasons.Installed : 0)
         | (_pace.IsOverPlan ? SnapshotReasons.Plan : 0)
-        | (_space.NeedsSnapshot ? SnapshotReasons.Space : 0);
+        | (_space.NeedsSnapshot || _health.WorkAwaitsSnapshot ? SnapshotReasons.Space : 0);
 
     /// <summary>Whether an idle node keeps entries for followers in memory that other groups need now.</summary>
     private bool RetainsTooMuch => _pace.IsOverPlan && CanBegin && _install is null && Latest is not null

@@ -59,7 +59,7 @@ internal enum SnapshotReasons
     /// <summary>The latest snapshot is from before a recovery of the cluster. No member can join with it.</summary>
     Epoch = 32,
 
-    /// <summary>Disk space is to be returned.</summary>
+    /// <summary>Disk space is to be returned, or unsaved changes have reserved too much of it.</summary>
     Space = 64,
 
     /// <summary>The log and the changes exceed their part of the memory plan.</summary>

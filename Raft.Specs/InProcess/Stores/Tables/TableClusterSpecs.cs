@@ -253,6 +253,19 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void An_index_build_does_not_wait_for_the_room_that_unsaved_changes_have_reserved()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 90 << 20;
+        for (var key = 1; key <= 15; key++)
+            users.Send(new Put(key, "", Length: 200_000));
+
+        users.Deploy(Indexed, _ward.Leader);
+
+        Assert.DoesNotContain(_ward.Leader.Group().Problems(), one => one.Message(true).Contains("paused"));
+    }
+
+    [Fact]
     public void An_index_build_leaves_the_end_of_the_states_limit_to_commands()
     {
         var users = new UserTables(_ward, nodes: 1, "raft.max-state-size = 1MiB");
