@@ -10,7 +10,7 @@ namespace Raft.Actors.Autopilot;
 /// <param name="owner">Names the group or the set at the beginning of a log line.</param>
 internal sealed class ClusterDowning(Cluster cluster, ILoggingAdapter log, string owner)
 {
-    private readonly DowningRule _rule = new(AutopilotActor.PlaceOf(cluster.SelfAddress));
+    private readonly DowningRule _rule = new(AutopilotActor.PlaceOf(cluster.SelfAddress), HasOtherResolver(cluster));
 
     public void QuarantinedBy(Address member) => _rule.QuarantinedBy(AutopilotActor.PlaceOf(member));
 
@@ -35,5 +35,14 @@ internal sealed class ClusterDowning(Cluster cluster, ILoggingAdapter log, strin
                 log.Info("{0}: removes {1} from the cluster, because it does not respond", owner, member.Address);
             cluster.Down(member.Address);
         }
+    }
+
+    private static bool HasOtherResolver(Cluster cluster)
+    {
+        var settings = cluster.System.Settings.Config.GetConfig("akka.cluster.split-brain-resolver");
+        return cluster.DowningProvider is not NoDowning
+            && (cluster.DowningProvider is not Akka.Cluster.SBR.SplitBrainResolverProvider
+                || settings.GetString("active-strategy") != "keep-majority"
+                || !string.IsNullOrEmpty(settings.GetString("keep-majority.role")));
     }
 }

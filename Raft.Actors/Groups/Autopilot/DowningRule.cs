@@ -28,7 +28,10 @@ internal sealed record ClusterPeer(string Address, bool IsUp, bool IsReachable, 
 /// singletons. So only a side with more than half of all members downs anyone.
 /// </summary>
 /// <param name="self">The address of this member.</param>
-internal sealed class DowningRule(string self)
+/// <param name="hasOtherResolver">
+/// Whether a split-brain resolver chooses the side by another rule, such as a role or a lease. Then it decides alone.
+/// </param>
+internal sealed class DowningRule(string self, bool hasOtherResolver = false)
 {
     /// <summary>The failure detector does not mark all members beyond a partition at the same moment.</summary>
     public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(10);
@@ -44,6 +47,8 @@ internal sealed class DowningRule(string self)
     public List<string> Decide(IReadOnlyList<ClusterPeer> members, TimeSpan now)
     {
         _quarantinedBy.IntersectWith(members.Select(one => one.Address));
+        if (hasOtherResolver && _quarantinedBy.Count > 0)
+            return [self];
         var cutOff = members.Where(one => one.Address != self && IsCutOff(one)).Select(one => one.Address).ToHashSet();
         if (!cutOff.SetEquals(_cutOff))
             (_cutOff, _changedAt) = (cutOff, now);
@@ -58,7 +63,8 @@ internal sealed class DowningRule(string self)
         return
         [
             .. from one in members
-               where one is { IsReachable: false, Liveness: Liveness.Dead or Liveness.Moved }
+               where one is { IsReachable: false, Liveness: Liveness.Moved }
+                   || (one is { IsReachable: false, Liveness: Liveness.Dead } && !hasOtherResolver)
                    || (isStable && _quarantinedBy.Contains(one.Address))
                select one.Address,
         ];

@@ -8,7 +8,7 @@ namespace Raft.Specs.Pure.Groups.Autopilot;
 /// </summary>
 public sealed class DowningRuleSpecs
 {
-    private readonly DowningRule _rule = new("0");
+    private DowningRule _rule = new("0");
 
     [Theory]
     [InlineData("rrrdd", "34", "34")]
@@ -32,6 +32,18 @@ public sealed class DowningRuleSpecs
         _rule.QuarantinedBy("1");
 
         Assert.Equal((atOnce, later), (Decide(members, TimeSpan.Zero), Decide(members, DowningRule.StableAfter)));
+    }
+
+    [Fact]
+    public void A_resolver_with_another_rule_is_never_overruled()
+    {
+        _rule = new("0", hasOtherResolver: true);
+        Decide("roodd", TimeSpan.Zero);
+        Assert.Empty(Decide("roodd", DowningRule.StableAfter));
+
+        _rule.QuarantinedBy("3");
+
+        Assert.Equal("0", Decide("roodd", DowningRule.StableAfter));
     }
 
     [Fact]
