@@ -30,6 +30,7 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenMachineSpecs.AssertTheSetOpens(folder);
         await FrozenMachineSpecs.AssertTheEarlierSetActivates(folder);
         await FrozenServiceSpecs.AssertTheServiceOpens(folder);
+        await FrozenServiceSpecs.AssertTheTablesOpen(folder);
         await FrozenServiceSpecs.AssertThePlacedSetOpens(folder);
         await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);

@@ -6,7 +6,7 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// Lets a build write the files that later versions must understand: examples of its formats, the listings of its API,
-/// its samples, logs with their results, and the data of the store, of machines, of shards and of the journal.
+/// its samples, logs with their results, and the data of the store, machines, tables, shards and the journal.
 /// </summary>
 internal static class Freezer
 {
@@ -36,6 +36,7 @@ internal static class Freezer
         await ProductBuild.Run(build.Compile(Path.Combine(work, "writer"), typeof(FrozenWriter), used), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "set"), typeof(FrozenSet), typeof(Tally)), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "service"), typeof(FrozenService)), folder);
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "tables"), typeof(FrozenTables)), folder);
         await ProductBuild.Run(
             build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), typeof(Tally)), folder);
 

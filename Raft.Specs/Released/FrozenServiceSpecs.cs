@@ -2,13 +2,14 @@ using Akka.Actor;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Continues from what <see cref="FrozenService"/> and <see cref="FrozenPlacement"/> wrote.</summary>
+/// <summary>Continues from what <see cref="FrozenService"/> and the other frozen applications wrote.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FrozenServiceSpecs
 {
@@ -23,6 +24,34 @@ public sealed class FrozenServiceSpecs
     [MemberData(nameof(Versions))]
     public Task A_placed_set_that_has_grown_has_its_writes_on_every_host(string version) =>
         AssertThePlacedSetOpens(Release.Of(version).Folder);
+
+    [Fact]
+    public async Task The_tables_of_this_build_and_of_each_release_keep_their_rows_receipts_and_pending_work()
+    {
+        using var present = TempFolder.Create("frozen");
+        await FrozenTables.Run(present);
+
+        foreach (var folder in Release.All.SkipWhile(one => one.Version != "0.7.0").Select(one => one.Folder))
+            await AssertTheTablesOpen(folder);
+        await AssertTheTablesOpen(present);
+    }
+
+    internal static async Task AssertTheTablesOpen(string frozen)
+    {
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenTables.Folder), folder);
+        await FrozenTables.Use<FrozenTables.Second>(folder, async (client, group) =>
+        {
+            Assert.Equal(1, await client.Send(new FrozenTables.Place("a", 1, Net: 10)));
+            await Assert.ThrowsAsync<CommandFailedException>(() => client.Send(new FrozenTables.Place("d", 4, 10)));
+            Assert.Equal(3, await client.Send(new FrozenTables.Place("e", 2, Net: 50)));
+            await Wait.For("the fill is complete", () => client.Versions(), versions => versions.Fills == 0);
+
+            Assert.Equal([new(5, 7, 20), new(10, 19, 10), new(50, 7, 2)], await client.Read(new FrozenTables.All()));
+            var pending = Raft.AspNetCore.GroupSite.CoreOf(group)!.Last.PendingWork;
+            Assert.Equal((1, 2), (pending.TimerCount, pending.Effects.Count));
+        });
+    }
 
     internal static async Task AssertTheServiceOpens(string frozen)
     {

@@ -17,7 +17,7 @@ public sealed class PublicApiSpecs
     [
         "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
         "JobSpecs.cs", "Catalog.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",
-        "Journaled.cs", "Sharded.cs", "Visits.cs", "Payments.cs", "Resharding.cs",
+        "Journaled.cs", "Sharded.cs", "Visits.cs", "Payments.cs", "Resharding.cs", "TableShop.cs",
     ];
 
     /// <summary>These specs can use internal types, so the samples are compiled again for another assembly.</summary>
