@@ -1,3 +1,7 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Hosting;
+using Raft.Specs.Pure.Stores.Tables;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.AspNetCore;
@@ -162,6 +166,36 @@ public sealed class GroupCommandSpecs
             "status", "--group", "orders", "--timeout", "60s", "--nodes", shop.Root().Replace("http:", "https:"));
 
         Assert.Contains("http://", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_addition_of_a_member_names_its_incompatible_release()
+    {
+        var address = $"127.0.0.1:{FreePort.Next()}";
+        await using var shop = await With<int>(_ => { }).Start();
+        await using var other = With<long>(settings =>
+            (settings["node"], settings["join"], settings["members:n1"]) = ("n1", "on", address));
+        await other.Start(0);
+
+        var result = await Wait.For(
+            "the member has the catalog",
+            () => CliRun.Run(
+                "add", "n1", address, "--nodes", shop.Root(), "--group", "orders", "--token", "admin",
+                "--timeout", "3s"),
+            one => one.Error.Contains("n1 stays a learner"));
+
+        Assert.Contains("'items' is stored as Int32", result.Error);
+
+        static ShopCluster With<TKey>(Action<IConfigurationSection> edit) where TKey : notnull => new()
+        {
+            HasNodes = false,
+            Groups = (services, settings) =>
+            {
+                edit(settings);
+                services.AddSingleton<Action<OpenTables>>(release => release.Has<TKey, string>())
+                    .AddRaftGroup<OpenTables>("orders", settings);
+            },
+        };
     }
 
     [Fact]

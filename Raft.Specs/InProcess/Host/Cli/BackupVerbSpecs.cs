@@ -74,6 +74,28 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
+    public async Task Another_member_is_asked_if_the_first_cannot_write_the_backup()
+    {
+        HoldsUpTo(42);
+        var problem = $$"""{"title":"No","status":503,"detail":"{{Raft.Actors.Driver.WholeImages.NotWritten}}"}""";
+        var full = 0;
+        await using var first = await Member();
+        await using var second = await Member();
+
+        var result = await CliRun.RunPatiently(
+            "backup", Path.Combine(_folder, "b.raft"), "--nodes", $"{first.Address},{second.Address}");
+
+        Assert.Equal((0, ""), (result.Code, result.Error));
+
+        Task<SpecProxy> Member() => SpecProxy.Start((proxy, context) =>
+            context.Request.Path == "/v1/backup" && IsAskedFirst(context.Connection.LocalPort)
+                ? SpecProxy.Answer(context, 503, "application/problem+json", problem)
+                : proxy.Forward(context, Client.BaseAddress!));
+
+        bool IsAskedFirst(int port) => (full = full == 0 ? port : full) == port;
+    }
+
+    [Fact]
     public async Task A_slow_status_is_no_obstacle_within_the_time_limit()
     {
         HoldsUpTo(42);
