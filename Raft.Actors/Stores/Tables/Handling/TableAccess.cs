@@ -45,15 +45,8 @@ internal sealed class TableAccess(
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
-        // The running fill may have passed this key already. Later ones may need its results, and pass all rows then.
-        if (TableJob.RunningFill(tables.Jobs) is not { Pass: not FillPass.Trial } job)
-            return;
-        var fill = release.Fills[(job.Version, job.Subject)];
-        if (fill.Table != this || (fill.Overwrites && job is { Pass: FillPass.Plain, RowsDone: 0 }))
-            return;
-        var allowed = job.Pass == FillPass.Tried ? fill : fill with { Overwrites = false };
-        if (tables.Rows.Find(name) is { } written && MayFill(tables, written, allowed))
-            Fill(tables, written, fill);
+        if (!tables.Jobs.IsEmpty)
+            (tables.Unfilled ??= new(release, tables)).Add(this, name, isNew: old is null);
     }
 
     public bool Remove(object key)
@@ -139,6 +132,9 @@ internal sealed class TableAccess(
         JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
     }
 
+    public bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
+        tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
+
     private static ReadOnlyMemory<byte> Project(
         TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string>? onHidden = null)
     {
@@ -151,9 +147,6 @@ internal sealed class TableAccess(
             throw tables.Fail(unknown);
         }
     }
-
-    private bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
-        tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
 
     /// <summary>Refuses a null where none is declared, unless another release has stored one in this row.</summary>
     private byte[] JsonOf(TableTransaction tables, Row? old, object row)

@@ -95,6 +95,7 @@ internal sealed class TableHandlers(MachineCore core, TableRelease release, Func
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
             throw caught;
+        tables.Unfilled?.Fill();
         receipt?.Keep(written);
         return written;
     }

@@ -38,6 +38,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
+    /// <summary>What the present handler has set during background work, or null.</summary>
+    public UnfilledRows? Unfilled { get; set; }
+
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
     public void Writes(Shape own)
     {
@@ -58,6 +61,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
     public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
 
+    /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
+    public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);
+
     public void ThrowIfFailed()
     {
         rows.ThrowIfDiskFailed();
@@ -71,7 +77,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        _removedHidden = null;
+        (_removedHidden, Unfilled) = (null, null);
     }
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>

@@ -42,8 +42,11 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         if (job is { Kind: JobKind.Fill, Pass: FillPass.Plain } && release.Fills[(job.Version, job.Subject)].Overwrites)
             job = job.Begin(FillPass.Trial);
         var (stored, prefix, handle) = PlanOf(job);
+        if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
+                .FirstOrDefault() is { } last)
+            job = job with { End = last.Name };
         var (done, read, jobBytes) = (0, 0L, TableJob.WriteAll(tables.Jobs).Length);
-        foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor))
+        foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor).TakeWhile(row => !job.EndsBefore(row)))
         {
             if (done == tables.RowsOfAChore || (done > 0 && Math.Max(read, tables.Rows.Changes.Bytes) > StepBytes))
                 return job;
@@ -66,7 +69,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 var pass = job.Pass == FillPass.Tried ? FillPass.Trial : job.Pass;      // its function may change now
                 return done > 0
                     ? job
-                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, Pass = pass };
+                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, Pass = pass, End = default };
             }
 
             job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };

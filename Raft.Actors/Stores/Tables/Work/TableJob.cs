@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
@@ -37,6 +38,9 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     /// <summary>The name of the last row that is done.</summary>
     public ReadOnlyMemory<byte> Cursor { get; init; }
 
+    /// <summary>The name of the last row to do, or nothing before that is known. New rows could outrun a job.</summary>
+    public ReadOnlyMemory<byte> End { get; init; }
+
     public long RowsDone { get; init; }
 
     /// <summary>The rows that violate an index, or why the next row cannot be done.</summary>
@@ -68,6 +72,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         return all.List((ref from) => new TableJob((JobKind)from.Byte(), from.Number(), from.Text(), (int)from.Number())
         {
             Cursor = from.Blob(),
+            End = from.Blob(),
             RowsDone = from.Number(),
             Problems = from.Texts(),
             RetryMs = from.Number(),
@@ -77,10 +82,16 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public static ReadOnlyMemory<byte> WriteAll(ImmutableArray<TableJob> jobs) => new CompactWriter()
         .List(jobs, (to, job) => to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version)
-            .Blob(job.Cursor.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte((byte)job.Pass))
+            .Blob(job.Cursor.Span).Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)
+            .Byte((byte)job.Pass))
         .Written;
 
-    public TableJob Begin(FillPass pass) => this with { Pass = pass, Cursor = default, RowsDone = 0 };
+    public TableJob Begin(FillPass pass) => this with { Pass = pass, Cursor = default, End = default, RowsDone = 0 };
+
+    public bool EndsBefore(Row row) => !End.IsEmpty && row.Name.Span.SequenceCompareTo(End.Span) > 0;
+
+    /// <summary>Whether the job will not come to a row any more.</summary>
+    public bool Misses(Row row) => row.Name.Span.SequenceCompareTo(Cursor.Span) <= 0 || EndsBefore(row);
 
     public override string ToString() => Kind switch
     {
