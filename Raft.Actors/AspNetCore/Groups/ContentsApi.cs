@@ -41,10 +41,6 @@ internal sealed class ContentsApi
         ("GET", "/v1/clock", AdminRequestsApi.Clock),
         ("POST", "/v1/clock/reset", AdminRequestsApi.ResetClock),
         ("GET", "/v1/tables/{name}/rows", TablesApi.Rows),
-        ("DELETE", "/v1/indexes/{name}", (site, context) =>
-            TablesApi.ChangeIndex(site, context, TableRequestKind.DropIndex)),
-        ("POST", "/v1/indexes/{name}/rebuild", (site, context) =>
-            TablesApi.ChangeIndex(site, context, TableRequestKind.RebuildIndex)),
         ("GET", "/v1/journal/ids", Ids),
         ("GET", "/v1/journal/events", (site, context) => OfId(site, context, journal => journal.Events)),
         ("GET", "/v1/journal/snapshots", (site, context) => OfId(site, context, journal => journal.Snapshots)),

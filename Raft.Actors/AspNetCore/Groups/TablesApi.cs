@@ -28,10 +28,18 @@ internal static class TablesApi
                 : Problems.NotFound(context, $"The group {site.Group.Name} has no table '{name}'."));
     }
 
-    public static async Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind)
+    public static Task DropIndex(GroupSite site, HttpContext context) =>
+        ChangeIndex(site, context, TableRequestKind.DropIndex);
+
+    public static Task RebuildIndex(GroupSite site, HttpContext context) =>
+        ChangeIndex(site, context, TableRequestKind.RebuildIndex);
+
+    /// <summary>The leader does that, so this host needs no replica.</summary>
+    private static async Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind)
     {
         var request = TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!));
-        if (await Begin(site, context) is var (asked, _)
+        if (await ContentsApi.Read(context) is { } asked
+            && (site.Group.Link.Tables is not null || await Begin(site, context) is not null)
             && await AdminRequestsApi.Order(site, context, request, asked) is { } done)
             await context.Response.WriteAsJsonAsync(
                 new IndexChangedBody(done.Index), MachineJson.Bodies.IndexChangedBody);

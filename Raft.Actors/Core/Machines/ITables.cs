@@ -44,12 +44,15 @@ internal interface ITables
     /// </summary>
     int StepsHash { get; }
 
+    /// <summary>The first default of each stored property that has one, as JSON.</summary>
+    IEnumerable<(string Path, string Json)> Defaults { get; }
+
     /// <summary>Failed indexes and failing fills.</summary>
     IEnumerable<Symptom> Symptoms { get; }
 
-    /// <summary>The active version in a whole image, and why this release cannot use that image or null.</summary>
+    /// <summary>What this release would make of a whole image.</summary>
     /// <exception cref="InvalidDataException">It is no image of tables.</exception>
-    (int Version, string? Mismatch) Inspect(Stream image);
+    InspectedTables Inspect(Stream image);
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     void EmptyLog();
@@ -74,6 +77,12 @@ internal interface ITables
     /// <exception cref="FormatException">The key or the token is not one of that table.</exception>
     RowsPage? Browse(RowsRequest asked);
 }
+
+/// <summary>The tables of a backup under the running release.</summary>
+/// <param name="Version">The active version.</param>
+/// <param name="Mismatch">Why the release cannot use them, or null.</param>
+/// <param name="Defaults">The <see cref="ITables.Defaults"/> that the release would add.</param>
+internal sealed record InspectedTables(int Version, string? Mismatch, IEnumerable<(string Path, string Json)> Defaults);
 
 /// <summary>The rows that an entry has changed, on their way to the readers of a feed.</summary>
 internal interface IChangedRows

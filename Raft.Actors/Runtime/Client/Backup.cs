@@ -75,7 +75,7 @@ public sealed class Backup : IDisposable
     }
 
     /// <inheritdoc cref="Machines.ITables.Inspect"/>
-    internal (int Version, string? Mismatch) Inspect(Machines.ITables release)
+    internal Machines.InspectedTables Inspect(Machines.ITables release)
     {
         Image.Position = 0;
         Driver.Applier.SkipHead(Image);

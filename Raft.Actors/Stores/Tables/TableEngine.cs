@@ -69,6 +69,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RaftVersions Versions => TableReports.VersionsOf(_applied);
 
+    public IEnumerable<(string Path, string Json)> Defaults => _applied.Binding.Catalog.Defaults;
+
     public IEnumerable<Symptom> Symptoms =>
         TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
 
@@ -159,13 +161,14 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
-    public (int Version, string? Mismatch) Inspect(Stream image)
+    public InspectedTables Inspect(Stream image)
     {
         Row? first = null;
         RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
         var stored = first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default;
         var binding = new CatalogBinding(TableCatalog.Read(stored), Schema);
-        return (binding.Declared.Version, binding.Mismatch);
+        return new(
+            binding.Declared.Version, binding.Mismatch, binding.Declared.Defaults.Except(binding.Catalog.Defaults));
     }
 
     public void EmptyLog() => Disk.Rows.EmptyLog();

@@ -26,7 +26,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        return Tables is { } tables && backup.Inspect(tables).Mismatch is { } why
+        return Tables is { } tables && backup.Inspect(tables) is var found
+            && (found.Mismatch ?? EditedDefault(found)) is { } why
             ? throw new InvalidDataException(
                 $"the running release would misread the backup, so take another one or change the release. {why}")
             : plan;
@@ -40,6 +41,15 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
         ? FormattableString.Invariant($"The backup has version {version} of the tables. If a later one was active, ")
             + "activate it again at once: until then, the shard's rows lack its fills, and have the dropped values."
         : null;
+
+    /// <summary>A backup from before a property gets today's default, and only other shards know the first.</summary>
+    private string? EditedDefault(InspectedTables backup) =>
+        (from added in backup.Defaults
+         join first in shard.Set!.Shards.SelectMany(one => one.Link.Tables?.Defaults ?? [])
+             on added.Path equals first.Path into known
+         where known.Any() && !known.Contains(added)
+         select $"It is older than '{added.Path}', so its data would get {added.Json}, although the first default is "
+             + $"{known.First().Json}. Restore it under a release with that default.").FirstOrDefault();
 
     private ShardRestoreDriver DriverOf(Backup backup) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,

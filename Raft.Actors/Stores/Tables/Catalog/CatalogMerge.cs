@@ -81,8 +81,14 @@ internal sealed class CatalogMerge
             _problems.Add($"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.");
 
         // An old backup may never have had the name. But beside a name that is left over, it is a typing error.
-        foreach (var drop in _newDrops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
-            _problems.Add($"{drop} names nothing that is stored. This release lacks {_unexplained[0]}.");
+        foreach (var drop in _newDrops.Where(drop => !_lacking.Contains(drop.Path)))
+        {
+            var similar = _schema.Unrelated.Where(_lacking.Contains).Where(path =>
+                EndsOf(path).Owner == EndsOf(drop.Path).Owner || EndsOf(path).Name == EndsOf(drop.Path).Name);
+            if (_unexplained.Concat(similar).FirstOrDefault() is { } leftOver)
+                _problems.Add($"{drop} names nothing that is stored. This release lacks {leftOver}.");
+        }
+
         return isKnown && _catalog.Revision > 0
             ? _catalog
             : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
@@ -144,14 +150,20 @@ internal sealed class CatalogMerge
             _problems.Add(
                 $"'{path}' would keep its values after {drop}. Write {drop with { Path = path }}, or "
                 + $"Unrelated(\"{path}\") to keep them.");
-
-        // The table or message, and the property.
-        static (string, string) EndsOf(string path) => (path.Split('.', '(')[0], path[(path.LastIndexOf('.') + 1)..]);
     }
+
+    /// <summary>The table or message, and the property.</summary>
+    private static (string Owner, string Name) EndsOf(string path) =>
+        (path.Split('.', '(')[0], path[(path.LastIndexOf('.') + 1)..]);
 
     private Shape Merge(Shape stored, Shape own, string path, bool isKey)
     {
         isKey |= _keys.Contains(path);
+        if (stored.Kind == ShapeKind.EnumMember && stored.Type != own.Type)
+            return Refuse(
+                stored, path,
+                $"is stored by its name and combines ({stored}), so stored values would become ({own}). Keep its "
+                + "flags, and add another member for the new combination.");
         if (!stored.HasTypeOf(own))
             return Refuse(stored, path, $"is stored as {stored}, and this release has {own}. {Instead(isKey)}");
         if (IsAbstract(own) && !IsAbstract(stored))
@@ -218,6 +230,13 @@ internal sealed class CatalogMerge
                     $"is stored, and this release lacks it and adds {other.CodeName ?? other.Name}. If it is renamed, "
                     + $"write {RenameOf(part, parent)}. If the two are unrelated, write "
                     + $"{(NeedsDefault(part, parent) ? DropOf(path) : $"Unrelated(\"{path}\")")} in the constructor.");
+            // No rollback leads to before an activation.
+            if (_catalog.Steps.LastOrDefault(step => TableCatalog.IsWithin(path, step.Path)) is
+                { Kind: StepKind.Fill } fill && fill.Path == path)
+                return Refuse(
+                    part, path,
+                    $"was filled in version {fill.Version}, and this release lacks it. If it is renamed, write "
+                    + $"{RenameOf(part, parent)}. If it is unused, write Unrelated(\"{path}\") in the constructor.");
         }
 
         if (drop is not null && part.IsChoice)
@@ -245,7 +264,7 @@ internal sealed class CatalogMerge
         return stored;
     }
 
-    private static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
+    public static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
 
     private static bool NeedsDefault(Shape part, string parent) =>
         parent.Length > 0 && part is { IsChoice: false, Default: null };

@@ -116,7 +116,7 @@ internal sealed class TableRelease(MachineCore core)
             versions.SequenceEqual(Enumerable.Range(oldest + 1, versions.Count)),
             $"The versions of drops and fills must count up from {oldest + 1}. If you have deleted those of a version, "
             + "write Succeeds(thatVersion)");
-        var paths = PathsIn(root, "").ToHashSet();
+        var paths = root.WithPaths().Select(part => part.Path).ToHashSet();
         _tables.ForEach(CheckUniqueMarks);
         foreach (var path in _unrelated)
             Require(
@@ -131,9 +131,6 @@ internal sealed class TableRelease(MachineCore core)
             root, [.. _indexes],
             [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
             [.. _unrelated], oldest, [.. _steps.OrderBy(step => step.Version)]);
-
-        static IEnumerable<string> PathsIn(Shape shape, string path) =>
-            shape.Parts.SelectMany(part => PathsIn(part, part.PathIn(path))).Prepend(path);
     }
 
     private static void Require(bool holds, string problem)
@@ -164,6 +161,11 @@ internal sealed class TableRelease(MachineCore core)
         CheckUnversioned(message.Reply, $"{message.Type.Name}'s reply", isReply: true);
         if (message.Kind == MessageKind.Command)
             AddOnceKey(message, shape);
+        Require(
+            message.Kind != MessageKind.Effect || message.Type.IsAssignableTo(typeof(IAnyRaftCommand))
+                || !MemberMarks.Of<RaftOnceAttribute>(message.Type).Any(),
+            $"[RaftOnce] would not protect the effect {message.Type.Name}, which can run twice. Remove it, and pass "
+            + "the effect's id to the service that it calls");
         return shape with { Name = TableSchema.NameOf(message.Kind, message.Name) };
     }
 
@@ -194,7 +196,7 @@ internal sealed class TableRelease(MachineCore core)
     private void CheckUniqueMarks(Shape table)
     {
         var rows = _tables.Select(one => one.Parts[1].Source!).ToList();
-        foreach (var type in RecordsIn(table.Parts[1]))
+        foreach (var type in RecordsIn(table))
         {
             var own = table.Parts[1].Source!;
             var enforced = (type.IsAssignableTo(own) ? [own] : rows.Where(type.IsAssignableTo))

@@ -11,7 +11,7 @@ internal enum ShapeKind : byte
     /// <summary>An enum, whose parts are its members. Its type is <c>enum</c> or <c>flags</c>.</summary>
     Enum = 1,
 
-    /// <summary>A member of an enum.</summary>
+    /// <summary>A member of an enum. In a catalog, its type lists the flags that it combines.</summary>
     EnumMember = 2,
 
     /// <summary>An object, whose parts are its properties and subclasses. Its type names the discriminator.</summary>
@@ -108,6 +108,10 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     /// <summary>This shape and all that it contains.</summary>
     public IEnumerable<Shape> Flatten() => Parts.SelectMany(part => part.Flatten()).Prepend(this);
+
+    /// <summary>The same, each with its path.</summary>
+    public IEnumerable<(string Path, Shape Shape)> WithPaths(string path = "") =>
+        Parts.SelectMany(part => part.WithPaths(part.PathIn(path))).Prepend((path, this));
 
     /// <summary>Whether another shape has the same kind of value. This does not compare their parts.</summary>
     public bool HasTypeOf(Shape other) => Kind == other.Kind && Type == other.Type && IsNullable == other.IsNullable;

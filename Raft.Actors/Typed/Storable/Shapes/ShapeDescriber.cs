@@ -82,21 +82,30 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
     /// <summary>Asks the converter for the stored names. Returns null if it does not write a name for each.</summary>
     private Shape? EnumOf(Type type, Type declared, JsonSerializerOptions? special)
     {
-        var members = new List<Shape>();
+        var members = new List<(Shape Shape, ulong Bits)>();
         foreach (var field in type.GetFields(BindingFlags.Public | BindingFlags.Static))
         {
             if (JsonOf(field.GetValue(null), declared, special) is not (['"', ..] and var json))
                 return null;
-            members.Add(new(JsonElement.Parse(json).GetString()!, ShapeKind.EnumMember, "", [])
+            members.Add((new(JsonElement.Parse(json).GetString()!, ShapeKind.EnumMember, "", [])
             {
                 Since = field.GetCustomAttribute<SinceAttribute>()?.Version ?? 1,
                 CodeName = field.Name,
-            });
+            }, Convert.ToUInt64($"{field.GetValue(null):X}", 16)));
         }
 
+        members = [.. members.DistinctBy(one => one.Shape.Name).OrderBy(one => one.Shape.Name, StringComparer.Ordinal)];
+        var isFlags = type.IsDefined(typeof(FlagsAttribute));
         return new(
-            "", ShapeKind.Enum, type.IsDefined(typeof(FlagsAttribute)) ? Shape.Flags : "enum",
-            [.. members.DistinctBy(member => member.Name).OrderBy(member => member.Name, StringComparer.Ordinal)]);
+            "", ShapeKind.Enum, isFlags ? Shape.Flags : "enum",
+            [.. members.Select(one => one.Shape with { Type = isFlags && isForCatalog ? FlagsIn(one.Bits) : "" })]);
+
+        // A mask such as ~0 is meant to include the flags of later releases.
+        string FlagsIn(ulong bits) =>
+            members.FindAll(one => ulong.IsPow2(one.Bits) && one.Bits != bits && (bits & one.Bits) != 0) is var flags
+            && (int)ulong.PopCount(bits) <= flags.Count + 1
+                ? string.Join(" | ", flags.Select(one => one.Shape.Name))
+                : "";
     }
 
     private IEnumerable<Shape> SubclassesOf(Type type) => (format.FamilyOf(type)?.DerivedTypes ?? [])

@@ -114,6 +114,52 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
+    public async Task A_backup_from_before_a_property_is_not_restored_under_an_edited_default()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
+        await Write(set, 0);
+        await set.Online(0, "backup", set.Backup);
+        foreach (var vat in (int[])[19, 21])
+        {
+            await set.Stop(0, 1, 2);
+            release.Vat = vat;
+            await set.Start(0, 1, 2);
+            await Write(set, vat);
+        }
+
+        await set.Settled();
+        var refused = await set.Raft("restore", set.Backup, "--group", "bank-1", "--dry-run");
+
+        Assert.Contains("'parcels.Vat', so its data would get 21, although the first default is 19", refused.Error);
+    }
+
+    [Fact]
+    public async Task A_host_without_the_replica_changes_indexes_and_declares_its_release_again_after_a_restore()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
+        await Write(set, 0);
+        await set.Online(0, "backup", set.Backup);
+        release.Vat = 19;
+        await set.Start(3);
+        await Declared();
+        release.Vat = 0;
+        await set.Settled();
+
+        var rebuild = await set.Online(3, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Weight");
+        var restore = await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
+
+        Assert.Contains("there is no index", rebuild.Error);
+        Assert.True(restore.Code == 0, restore.Error);
+        await Declared();
+
+        Task Declared() => Wait.Until("the catalog has the property", () =>
+            RaftGroups.Get(set.SystemOf(0)).Find("bank-1")?.Link.Tables?.Defaults
+                .Contains(("parcels.Vat", "19")) == true);
+    }
+
+    [Fact]
     public async Task No_shard_is_activated_while_a_member_of_another_has_other_steps()
     {
         var release = new Release();
@@ -131,18 +177,17 @@ public sealed class PlacedTablesSpecs
 
     private static async Task<IRaftClient<Parcels>> DeployFill(PlacedHosts set, Release release)
     {
-        await Write(0);
+        await Write(set, 0);
         await set.Stop(0, 1, 2);
         release.HasFill = true;
         await set.Start(0, 1, 2);
-        await Write(1);
+        await Write(set, 1);
         await set.Settled();
-        return Client();
-
-        IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
-
-        Task Write(int key) => Task.WhenAll(set.Accounts.Select(depot => Client().Send(new Add(depot, key, 1))));
+        return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
     }
+
+    private static Task Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
+        depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));
 
     private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
     {
@@ -163,6 +208,10 @@ public sealed class PlacedTablesSpecs
 
     private sealed record Parcel(int Weight);
 
+    private sealed record TaxedParcel(int Weight, int Vat = 19);
+
+    private sealed record RetaxedParcel(int Weight, int Vat = 21);
+
     private sealed record IndexedParcel([RaftIndex] int Weight);
 
     /// <summary>The spec sets the pace of its builds, so that they outlast the growth on any machine.</summary>
@@ -178,6 +227,8 @@ public sealed class PlacedTablesSpecs
 
         public bool IsMisnamed { get; set; }
 
+        public int Vat { get; set; }
+
         public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
     }
 
@@ -187,6 +238,10 @@ public sealed class PlacedTablesSpecs
         {
             if (release.HasIndex)
                 Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
+            else if (release.Vat == 19)
+                Declare(weight => new TaxedParcel(weight), _ => 0);
+            else if (release.Vat == 21)
+                Declare(weight => new RetaxedParcel(weight), _ => 0);
             else if (release.IsMisnamed)
                 Declare(weight => new MisnamedParcel(weight), _ => 0);
             else

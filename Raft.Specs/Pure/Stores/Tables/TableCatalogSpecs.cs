@@ -8,6 +8,15 @@ public sealed class TableCatalogSpecs : TableBench
 {
     private enum Stage { Open, Paid }
 
+    [Flags]
+    private enum Rights { None = 0, Read = 1, Write = 2, Both = Read | Write, All = ~0 }
+
+    [Flags]
+    private enum WiderRights { None = 0, Read = 1, Write = 2, Delete = 4, Both = Read | Write | Delete, All = ~0 }
+
+    [Flags]
+    private enum MoreRights { None = 0, Delete = 1, Read = 2, Write = 4, Both = Read | Write, All = ~0 }
+
     private enum Misnamed { Open, Settled }
 
     private enum Renamed { [JsonStringEnumMemberName("Paid")] Settled, Open }
@@ -34,6 +43,40 @@ public sealed class TableCatalogSpecs : TableBench
         var renamed = Deploy<Renamed>();
 
         Assert.Equal(Renamed.Settled, Read(() => renamed[1]));
+    }
+
+    [Fact]
+    public void Stored_flags_never_gain_one_through_a_combination()
+    {
+        Load(Deploy<Rights>(), 1, _ => Rights.Read | Rights.Write);
+
+        Refuses<WiderRights>("'items.Both'", "(Delete | Read | Write)");
+        var items = Deploy<MoreRights>();
+
+        Assert.Equal(MoreRights.Read | MoreRights.Write, Read(() => items[1]));
+    }
+
+    [Fact]
+    public void A_release_that_lacks_a_filled_property_is_no_rollback()
+    {
+        Deploy<Bare>();
+        DeployFill(_ => "new");
+        Activate();
+        FinishChores();
+
+        Refuses(release => Without(release), "was filled in version 2", "[RaftRenamed(\"Note\")]");
+        Refuses(release => Without(release, "items.Note").Drops("items.Ntoe", 3), "names nothing that is stored");
+        Deploy(release => Without(release, "items.Note"));
+
+        Assert.Equal(TableFit.Fits, Engine.Fit);
+
+        static OpenTables Without(OpenTables release, params string[] unrelated)
+        {
+            release.Has<int, Bare>();
+            release.Follows(2);
+            Array.ForEach(unrelated, release.Lacks);
+            return release;
+        }
     }
 
     [Fact]

@@ -188,6 +188,8 @@ public sealed class TableSlipSpecs : TableBench
             release.Has<int, Party>();
             release.Has<int, Firm>("firms");
         }));
+        Assert.Contains("would ignore a unique", Refusal(release => release.Has<Login, int>()));
+        Assert.Contains("can run twice", Refusal(release => release.Runs((Charge _) => { })));
         Assert.Contains("could swap", Refusal(release => release.Has<int, (int Sold, int Left)>()));
         Assert.Contains("would hide a rename", Refusal(release =>
         {
@@ -304,6 +306,9 @@ public sealed class TableSlipSpecs : TableBench
 
     [RaftType("implementing")]
     private sealed record Implementing(string Id) : IRepeatable, IRaftCommand<int>;
+
+    [RaftType("charge")]
+    private sealed record Charge([RaftOnce] string Id) : IRaftEffect;
 
     [RaftType("wrapping")]
     private sealed record Wrapping(Implementing Inner) : IRaftCommand<int>;
