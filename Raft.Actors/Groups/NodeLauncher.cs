@@ -102,7 +102,12 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Shard = setup.Settings.Shard,
             Location = setup.Settings.Location,
             Release = recipe.Release,
-            Health = new(time) { Certificates = recipe.Certificates ?? certificates, Placement = placement },
+            Health = new(time)
+            {
+                Certificates = recipe.Certificates ?? certificates,
+                Placement = placement,
+                IsQuarantined = setup.Peers.IsQuarantined,
+            },
             ListData = ListData,
         };
         link.Health.HasCaughtUp = _clients.ContainsKey(setup.Group);     // its process is not starting

@@ -138,6 +138,8 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         var (up, needed) = (voters.Count - down.Count, (voters.Count / 2) + 1);
         if (up >= needed && Problems.Any(one => ProblemCodes.Find(one.Code) == ProblemCode.CertificateRefused))
             return $"No leader: {up} of {voters.Count} voters respond, but a certificate is refused. Correct that.";
+        if (up >= needed && Problems.Any(one => ProblemCodes.Find(one.Code) == ProblemCode.Quarantined))
+            return $"No leader: {up} of {voters.Count} voters respond, but some are quarantined. Restart those.";
         return up < needed
             ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "responds" : "respond")}, {needed} are needed. "
                 + $"Down: {string.Join(", ", down)}."

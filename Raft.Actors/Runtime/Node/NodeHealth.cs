@@ -33,6 +33,9 @@ internal sealed class NodeHealth(TimeProvider time)
     /// <summary>Returns what placement has found wrong with the node's shard.</summary>
     public Func<Symptom[]?>? Placement { private get; init; }
 
+    /// <inheritdoc cref="IPeers.IsQuarantined"/>
+    public Func<NodeId, bool> IsQuarantined { private get; init; } = _ => false;
+
     /// <summary>Why the last snapshot could not replace the log, or null.</summary>
     public string? SnapshotProblem
     {
@@ -129,6 +132,11 @@ internal sealed class NodeHealth(TimeProvider time)
             {
                 Detail = problem,
             };
+        if (_shown?.Status is { Leader: null } status
+            && status.Configuration.Members.Keys.Where(IsQuarantined).ToList() is [_, ..] blocked)
+            yield return new(
+                ProblemCode.Quarantined, node,
+                $"A quarantine of Akka.Remote blocks its messages to these members: {string.Join(", ", blocked)}.");
         if (Effects is { } effects)
             yield return effects;
         if (Driver.SlowDisk.SymptomOf(node, Disk.WriteDelay) is { } slow)

@@ -26,8 +26,8 @@ public sealed class ProblemSpecs : IDisposable
     public static TheoryData<string> Codes =>
         [.. Enum.GetValues<ProblemCode>().Except(OfSets).Except(OfHosts).Select(code => code.Name())];
 
-    /// <summary>This needs a real host. The specs of Data Protection cause and cure it.</summary>
-    private static ProblemCode[] OfHosts => [ProblemCode.KeysUnusable];
+    /// <summary>These need a real host. The specs of Data Protection and of quarantines cause them.</summary>
+    private static ProblemCode[] OfHosts => [ProblemCode.KeysUnusable, ProblemCode.Quarantined];
 
     /// <summary>A group cannot have these. The specs and the simulation of placement cause and cure them.</summary>
     private static ProblemCode[] OfSets =>

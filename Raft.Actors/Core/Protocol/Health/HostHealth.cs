@@ -86,6 +86,8 @@ internal static class HostHealth
             { Code: ProblemCode.CutOff or ProblemCode.MemberLagging or ProblemCode.MemberSilent } first
                 when own.Find(one => one.Code == ProblemCode.DiskSlow) is { } disk =>
                 $"{first.Message(node.ShowsDetails)} {disk.Text(node.ShowsDetails)}",
+            { Code: ProblemCode.NoLeader } first when own.Find(one => one.Code == ProblemCode.Quarantined) is { } why =>
+                $"{first.Message(node.ShowsDetails)} {why.Text(node.ShowsDetails)}",
             // Another history is the usual reason for these.
             { Code: ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.MemberNotAdded } first
                 when foreign.Count > 0 => $"{first.Message(node.ShowsDetails)} {NodeStatus.HistoryAlarm(foreign)}",

@@ -19,6 +19,7 @@ internal enum ProblemCode
     NotFounded,
     MemberNotAdded,
     ShardMissing,
+    Quarantined,
     NoLeader,
     Outnumbered,
     AwaitsVoters,
@@ -84,7 +85,7 @@ internal static class ProblemCodes
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused
-        or ProblemCode.KeysUnusable;
+        or ProblemCode.KeysUnusable or ProblemCode.Quarantined;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted

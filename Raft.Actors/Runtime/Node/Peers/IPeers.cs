@@ -18,6 +18,9 @@ internal interface IPeers
     {
     }
 
+    /// <summary>Whether Akka.Remote blocks all messages to a member until a restart. Any thread may ask.</summary>
+    bool IsQuarantined(NodeId member) => false;
+
     /// <summary>Sends a message to a node.</summary>
     /// <param name="to">The receiver.</param>
     /// <param name="message">A <see cref="PeerEnvelope"/>, or a client's request to forward.</param>

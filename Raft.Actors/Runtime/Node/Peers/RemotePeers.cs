@@ -54,6 +54,7 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
 
     public void RecordSender(NodeId from, IActorRef at)
     {
+        _unreachable.HeardFrom(at.Path.Address);
         if (_peers.TryGetValue(from, out var peer) && peer.Ref.Path.Address.Equals(at.Path.Address))
         {
             if (_senders.Remove(from, out var other))
@@ -94,6 +95,9 @@ internal sealed class RemotePeers(ExtendedActorSystem system, string group) : IP
         else if (message is PeerEnvelope lost)
             NodeMetrics.Dropped(group, lost.From);
     }
+
+    public bool IsQuarantined(NodeId member) =>
+        _peers.TryGetValue(member, out var peer) && _unreachable.IsQuarantined(peer.Ref.Path.Address);
 
     public IPeers ForClient() => new RemotePeers(system, group);
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Remote;
 
@@ -11,12 +12,15 @@ namespace Raft.Actors.Node;
 /// <param name="clock">The monotonic clock.</param>
 internal sealed class Unreachable(Func<TimeSpan> clock) : IExtension
 {
+    private const int MostQuarantines = 10_000;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
 
     // A peer that is back also connects to this process, which ends the pause. So the limit is for new nodes.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<Address, (TimeSpan Until, TimeSpan Length)> _pauses = [];
+    private ImmutableDictionary<Address, TimeSpan> _quarantined = ImmutableDictionary<Address, TimeSpan>.Empty;
 
     /// <summary>The addresses for all groups of an actor system.</summary>
     public static Unreachable Of(ActorSystem system) => Provider.Instance.Apply(system);
@@ -43,6 +47,20 @@ internal sealed class Unreachable(Func<TimeSpan> clock) : IExtension
     /// <summary>There is a connection with the address.</summary>
     public void Remove(Address address) => _pauses.TryRemove(address, out _);
 
+    /// <summary>Whether one side has quarantined the other, and no message has arrived from there since.</summary>
+    public bool IsQuarantined(Address address) => Volatile.Read(ref _quarantined).ContainsKey(address);
+
+    /// <summary>Only a message shows that a quarantine has ended. A connection can still be refused.</summary>
+    public void HeardFrom(Address address)
+    {
+        // Earlier messages may still have been in a mailbox.
+        if (!_quarantined.IsEmpty && _quarantined.TryGetValue(address, out var at) && clock() > at + LongestPause)
+            ImmutableInterlocked.TryRemove(ref _quarantined, address, out _);
+    }
+
+    private void Quarantine(Address address) => ImmutableInterlocked.Update(
+        ref _quarantined, all => (all.Count < MostQuarantines ? all : all.Clear()).SetItem(address, clock()));
+
     private sealed class Provider : ExtensionIdProvider<Unreachable>
     {
         public static readonly Provider Instance = new();
@@ -57,7 +75,8 @@ internal sealed class Unreachable(Func<TimeSpan> clock) : IExtension
 
     private sealed class Watch(Unreachable unreachable) : UntypedActor
     {
-        protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(AssociationEvent));
+        protected override void PreStart() =>
+            Context.System.EventStream.Subscribe(Self, typeof(RemotingLifecycleEvent));
 
         protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
@@ -67,6 +86,8 @@ internal sealed class Unreachable(Func<TimeSpan> clock) : IExtension
             {
                 case AssociationErrorEvent { IsInbound: false } failed: unreachable.Add(failed.RemoteAddress); break;
                 case AssociatedEvent connected: unreachable.Remove(connected.RemoteAddress); break;
+                case QuarantinedEvent other: unreachable.Quarantine(other.Address); break;
+                case ThisActorSystemQuarantinedEvent by: unreachable.Quarantine(by.RemoteAddress); break;
                 default: break;
             }
         }
