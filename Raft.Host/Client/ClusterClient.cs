@@ -232,7 +232,7 @@ public sealed class ClusterClient : IDisposable
             if (_timeout - clock.Elapsed < _minRetryTime)
                 break;
         }
-        return await Explain(last, cancel);
+        return last.Problem.Reason == ProblemBody.NoReplica ? last : await Explain(last, cancel);
     }
 
     /// <summary>

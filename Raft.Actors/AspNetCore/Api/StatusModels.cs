@@ -181,8 +181,11 @@ public sealed record ProblemBody(
     [JsonPropertyOrder(-1)]
     public string Type => "urn:raft:problem:" + Title.ToLowerInvariant().Replace(' ', '-');
 
+    internal const string NoReplica = "noReplica";
+
     /// <summary>
-    /// For a refused bootstrap: <c>alreadyBootstrapped</c>, <c>tooEarly</c> or <c>needsOperator</c>. Otherwise absent.
+    /// For a refused bootstrap: <c>alreadyBootstrapped</c>, <c>tooEarly</c> or <c>needsOperator</c>. From a process
+    /// that lacks the shard: <c>noReplica</c>. Otherwise absent.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Reason { get; init; }

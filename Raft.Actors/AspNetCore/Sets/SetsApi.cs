@@ -40,7 +40,9 @@ internal sealed class SetsApi(ProcessGroups groups, SetBody set, bool isAdmin)
     public static Task NoReplica(HttpContext context, string shards)
     {
         context.Response.Headers.RetryAfter = "0";      // behind a load balancer, the next process may be a member
-        return Problems.NoAnswer(context, $"This process is no member of {shards}. Ask one that is.");
+        var problem = Problems.Unavailable(
+            "Unavailable", $"This process is no member of {shards}. Ask one that is.", "notCommitted");
+        return Problems.Write(context, problem with { Reason = ProblemBody.NoReplica });
     }
 
     private static Task Refuse(HttpContext context, ProblemBody problem, SetChangeBody outcome)

@@ -44,15 +44,15 @@ internal interface ITables
     /// </summary>
     int StepsHash { get; }
 
-    /// <summary>The first default of each stored property that has one, as JSON.</summary>
-    IEnumerable<(string Path, string Json)> Defaults { get; }
+    /// <summary>The stored bytes of the catalog.</summary>
+    ReadOnlyMemory<byte> Catalog { get; }
 
     /// <summary>Failed indexes and failing fills.</summary>
     IEnumerable<Symptom> Symptoms { get; }
 
-    /// <summary>What this release would make of a whole image.</summary>
+    /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>
     /// <exception cref="InvalidDataException">It is no image of tables.</exception>
-    InspectedTables Inspect(Stream image);
+    InspectedTables Inspect(Stream image, IEnumerable<ITables> shards);
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     void EmptyLog();
@@ -81,8 +81,8 @@ internal interface ITables
 /// <summary>The tables of a backup under the running release.</summary>
 /// <param name="Version">The active version.</param>
 /// <param name="Mismatch">Why the release cannot use them, or null.</param>
-/// <param name="Defaults">The <see cref="ITables.Defaults"/> that the release would add.</param>
-internal sealed record InspectedTables(int Version, string? Mismatch, IEnumerable<(string Path, string Json)> Defaults);
+/// <param name="Additions">The command that adds what the shards have learned since the backup.</param>
+internal sealed record InspectedTables(int Version, string? Mismatch, ReadOnlyMemory<byte> Additions);
 
 /// <summary>The rows that an entry has changed, on their way to the readers of a feed.</summary>
 internal interface IChangedRows

@@ -75,11 +75,11 @@ public sealed class Backup : IDisposable
     }
 
     /// <inheritdoc cref="Machines.ITables.Inspect"/>
-    internal Machines.InspectedTables Inspect(Machines.ITables release)
+    internal Machines.InspectedTables Inspect(Machines.ITables release, params IEnumerable<Machines.ITables> shards)
     {
         Image.Position = 0;
         Driver.Applier.SkipHead(Image);
-        return release.Inspect(Image);
+        return release.Inspect(Image, shards);
     }
 
     /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>

@@ -69,7 +69,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RaftVersions Versions => TableReports.VersionsOf(_applied);
 
-    public IEnumerable<(string Path, string Json)> Defaults => _applied.Binding.Catalog.Defaults;
+    public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog.Write();
 
     public IEnumerable<Symptom> Symptoms =>
         TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
@@ -161,14 +161,13 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
-    public InspectedTables Inspect(Stream image)
+    public InspectedTables Inspect(Stream image, IEnumerable<ITables> shards)
     {
         Row? first = null;
         RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
         var stored = first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default;
-        var binding = new CatalogBinding(TableCatalog.Read(stored), Schema);
-        return new(
-            binding.Declared.Version, binding.Mismatch, binding.Declared.Defaults.Except(binding.Catalog.Defaults));
+        return RestoredCatalog.Inspect(
+            new(TableCatalog.Read(stored), Schema), [.. shards.Select(shard => TableCatalog.Read(shard.Catalog))]);
     }
 
     public void EmptyLog() => Disk.Rows.EmptyLog();

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -11,7 +12,9 @@ namespace Raft.Actors.Offline;
 internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without, bool again)
 {
     /// <summary>The level of a log says nothing about the version of tables. Only their catalog has it.</summary>
-    private ITables? Tables => shard.Set!.Shards.Select(one => one.Link.Tables).FirstOrDefault(one => one is not null);
+    private ITables? Tables => AllTables.FirstOrDefault();
+
+    private IEnumerable<ITables> AllTables => shard.Set!.Shards.Select(one => one.Link.Tables).OfType<ITables>();
 
     /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
     public string? NoteOn(Backup backup) =>
@@ -26,30 +29,29 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        return Tables is { } tables && backup.Inspect(tables) is var found
-            && (found.Mismatch ?? EditedDefault(found)) is { } why
+        return Tables is { } tables && backup.Inspect(tables, AllTables).Mismatch?.TrimEnd('.') is { } why
             ? throw new InvalidDataException(
                 $"the running release would misread the backup, so take another one or change the release. {why}")
             : plan;
     }
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
-    public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
-        DriverOf(backup).Run(plan, timeout);
+    public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
+    {
+        var inspected = Tables is { } tables ? backup.Inspect(tables, AllTables) : null;
+        var folders = await DriverOf(backup).Run(plan, timeout).ConfigureAwait(false);
+        if (inspected is not null && await RaftGroups.Get(shard.System).Latest(shard.Name)!.Client
+                .Execute(inspected.Additions, timeout).ConfigureAwait(false) is not CommandAnswer.Committed and var no)
+            shard.System.Log.Warning(
+                "Shard {0} is restored, but may lack the properties that were added after its backup. If you deploy "
+                + "them again, keep their types and defaults. {1}", shard.Name, no);
+        return folders;
+    }
 
     private static string? NoteOnTables(int version, int newest) => version < newest
         ? FormattableString.Invariant($"The backup has version {version} of the tables. If a later one was active, ")
             + "activate it again at once: until then, the shard's rows lack its fills, and have the dropped values."
         : null;
-
-    /// <summary>A backup from before a property gets today's default, and only other shards know the first.</summary>
-    private string? EditedDefault(InspectedTables backup) =>
-        (from added in backup.Defaults
-         join first in shard.Set!.Shards.SelectMany(one => one.Link.Tables?.Defaults ?? [])
-             on added.Path equals first.Path into known
-         where known.Any() && !known.Contains(added)
-         select $"It is older than '{added.Path}', so its data would get {added.Json}, although the first default is "
-             + $"{known.First().Json}. Restore it under a release with that default.").FirstOrDefault();
 
     private ShardRestoreDriver DriverOf(Backup backup) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,

@@ -36,7 +36,7 @@ internal sealed record TableCatalog(
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
 
-    /// <inheritdoc cref="ITables.Defaults"/>
+    /// <summary>The first default of each stored property that has one, as JSON.</summary>
     public IEnumerable<(string Path, string Json)> Defaults =>
         from part in Root.WithPaths()
         where part.Shape.Default is not null && !CatalogMerge.IsOfQuery(part.Path)

@@ -147,10 +147,12 @@ internal sealed class TableRelease(MachineCore core)
         (row.IsAssignableTo(typeof(ITuple)) && row.GenericTypeArguments.CountBy(type => type).Any(one => one.Value > 1))
         || row.GenericTypeArguments.Any(HasSwappableTuple);
 
+    private static bool IsKey(Shape shape) =>
+        KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape) && !shape.Flatten().Any(HasAliases);
+
     // Which of two names of one number gets written can change with the next member.
-    private static bool IsKey(Shape shape) => KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape)
-        && shape.Flatten()
-            .All(one => one.Kind != ShapeKind.Enum || Enum.GetNames(one.Source!).Length == one.Parts.Length);
+    private static bool HasAliases(Shape shape) =>
+        shape.Kind == ShapeKind.Enum && Enum.GetNames(shape.Source!).Length != shape.Parts.Length;
 
     private static Shape? ColumnOf(Shape table, StoredMember member) => TableCatalog.VariantsOf(table)
         .SelectMany(variant => variant.Parts).FirstOrDefault(part => part.CodeName == member.Declared.Name);
@@ -218,6 +220,11 @@ internal sealed class TableRelease(MachineCore core)
         Require(
             shape.Flatten().All(part => part.Type != ShapeDescriber.TooLarge),
             $"{place} has too many nested properties for a catalog. Split it into several tables");
+        foreach (var choice in shape.Flatten().Where(HasAliases).Select(part => part.Source!))
+            Require(
+                ValueComparer.IsOfDotNet(choice),
+                $"{place} has the enum {choice.Name}, which has two names for one number. Either could be stored, and "
+                + "get another meaning later. Make one of them a constant outside of the enum");
         return shape;
     }
 

@@ -45,8 +45,7 @@ internal sealed class TableAccess(
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
-        if (!tables.Jobs.IsEmpty)
-            (tables.Unfilled ??= new(release, tables)).Add(this, name, isNew: old is null);
+        UnfilledIn(tables)?.Add(this, name, isNew: old is null);
     }
 
     public bool Remove(object key)
@@ -91,6 +90,7 @@ internal sealed class TableAccess(
     public object RowIn(TableTransaction tables, Row row)
     {
         var table = tables.Binding[Name];
+        UnfilledIn(tables)?.Read(this, row);
         return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
     }
 
@@ -188,6 +188,9 @@ internal sealed class TableAccess(
             WriteBound(to, member.Field.GetValue(value), part);
         return to;
     }
+
+    private UnfilledRows? UnfilledIn(TableTransaction tables) =>
+        TableJob.RunningFill(tables.Jobs) is null ? null : tables.Unfilled ??= new(release, tables);
 
     private TableTransaction ToChange()
     {

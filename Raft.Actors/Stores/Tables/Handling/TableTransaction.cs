@@ -38,7 +38,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
-    /// <summary>What the present handler has set during background work, or null.</summary>
+    /// <summary>What the present handler has read and set during a fill, or null.</summary>
     public UnfilledRows? Unfilled { get; set; }
 
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>

@@ -6,6 +6,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
+using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
 
 namespace Raft.Specs.InProcess.Stores.Tables;
@@ -114,24 +115,31 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
-    public async Task A_backup_from_before_a_property_is_not_restored_under_an_edited_default()
+    public async Task A_shard_keeps_a_first_default_that_is_newer_than_its_backup()
     {
         var release = new Release();
         await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
         await Write(set, 0);
         await set.Online(0, "backup", set.Backup);
-        foreach (var vat in (int[])[19, 21])
+        await Deploy(19);
+        await Deploy(21);
+        string[] restore = ["restore", set.Backup, "--group", "bank-1", "--yes"];
+
+        var refused = await set.Raft(restore);
+        await Deploy(0);
+        await set.Online(0, restore);
+
+        Assert.Contains("'parcels.Vat', so its data would get 21, although the first default is 19", refused.Error);
+        await HasFirstVat(set);
+
+        async Task Deploy(int vat)
         {
             await set.Stop(0, 1, 2);
             release.Vat = vat;
             await set.Start(0, 1, 2);
             await Write(set, vat);
+            await set.Settled();
         }
-
-        await set.Settled();
-        var refused = await set.Raft("restore", set.Backup, "--group", "bank-1", "--dry-run");
-
-        Assert.Contains("'parcels.Vat', so its data would get 21, although the first default is 19", refused.Error);
     }
 
     [Fact]
@@ -143,20 +151,19 @@ public sealed class PlacedTablesSpecs
         await set.Online(0, "backup", set.Backup);
         release.Vat = 19;
         await set.Start(3);
-        await Declared();
+        await HasFirstVat(set);
         release.Vat = 0;
         await set.Settled();
 
-        var rebuild = await set.Online(3, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Weight");
-        var restore = await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
+        string[] there = ["--group", "bank-1", "--nodes", set.Shop.Root(3), "--token", "admin"];
+        var rebuild = await CliRun.RunPatiently(["tables", "--rebuild-index", "a:B", .. there]);
+        await Wait.For(
+            "the host names the members", () => CliRun.Run(["tables", "--timeout", "2s", .. there]),
+            listed => listed.Error.Contains("whose hosts are"));
+        await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
 
-        Assert.Contains("there is no index", rebuild.Error);
-        Assert.True(restore.Code == 0, restore.Error);
-        await Declared();
-
-        Task Declared() => Wait.Until("the catalog has the property", () =>
-            RaftGroups.Get(set.SystemOf(0)).Find("bank-1")?.Link.Tables?.Defaults
-                .Contains(("parcels.Vat", "19")) == true);
+        Assert.Contains("There is no index", rebuild.Error);
+        await HasFirstVat(set);
     }
 
     [Fact]
@@ -185,6 +192,10 @@ public sealed class PlacedTablesSpecs
         await set.Settled();
         return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
     }
+
+    private static Task HasFirstVat(PlacedHosts set) => Wait.Until("the catalog has the property", () => TableCatalog
+        .Read(RaftGroups.Get(set.SystemOf(set.HostsOf(0).Min())).Find("bank-1")?.Link.Tables?.Catalog ?? default)
+        .Defaults.Contains(("parcels.Vat", "19")));
 
     private static Task Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
         depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));

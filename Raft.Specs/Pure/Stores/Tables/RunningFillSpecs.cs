@@ -25,18 +25,36 @@ public sealed class RunningFillSpecs : TableBench
         Assert.Equal(30, Read(() => _items[0].Total));
     }
 
-    [Fact]
-    public void A_row_that_moves_to_a_table_whose_fill_is_complete_is_filled()
+    [Theory]
+    [InlineData(null, false, 2)]
+    [InlineData(null, true, 2)]
+    [InlineData(null, false, 3)]
+    [InlineData(70, true, 2)]
+    public void A_row_that_moves_to_a_table_whose_fill_is_complete_is_filled(int? outdated, bool exists, int version)
     {
-        Begin(steps: 1, release =>
+        Begin(steps: 2, release =>
         {
-            release.Fills(_others, row => row.Total, (_, row) => row.Net);
-            release.Fills(_items, row => row.Total, (_, row) => row.Net);
+            release.Fills(_others, row => row.Total, (_, row) => row.Net, overwrite: outdated is not null);
+            release.Fills(_items, row => row.Total, (_, row) => row.Net, overwrite: outdated is not null, version);
         });
+        Do(() => _items.Set(9, new(9, outdated)));
+        Do(() => _others.Set(exists ? 9 : 8, new(1, 1)));
 
         Do(() => _others.Set(9, _items[9]));
 
         Assert.Equal(9, Read(() => _others[9].Total));
+    }
+
+    [Fact]
+    public void A_command_can_clear_a_value_that_was_filled()
+    {
+        Begin(steps: 1, release => release.Fills(_items, row => row.Total, (_, row) => row.Net));
+
+        Do(() => _items.Set(1, _items[1] with { Total = null }));
+        Do(() => _items.Set(2, _items[9]));
+        FinishChores();
+
+        Assert.Equal((null, 9), Read(() => (_items[1].Total, _items[2].Total)));
     }
 
     [Fact]
@@ -104,7 +122,7 @@ public sealed class RunningFillSpecs : TableBench
             (_items, _others) = (items, release.Has<int, Invoice>("others"));
             fills(release);
         });
-        Activate();
+        Activate(Engine.Schema.Newest);
         for (var step = 0; step < steps; step++)
             Request(TableRequestKind.Chore);
     }

@@ -58,8 +58,8 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Fills<TRow, T>(
         RaftTable<int, TRow> table, Expression<Func<TRow, T>> property, Func<int, TRow, T> value,
-        bool overwrite = false)
-        where TRow : notnull => Fill(2, table, property, value, overwrite);
+        bool overwrite = false, int version = 2)
+        where TRow : notnull => Fill(version, table, property, value, overwrite);
 
     public void Follows(int version) => Succeeds(version);
 

@@ -6,6 +6,8 @@ namespace Raft.Specs.Pure.Stores.Tables;
 /// <summary>What a plausible slip declares either works as its author expects, or is refused.</summary>
 public sealed class TableSlipSpecs : TableBench
 {
+    private enum Plan { Default = Basic, Basic = 1 }
+
     private interface IRepeatable
     {
         [RaftOnce]
@@ -190,6 +192,7 @@ public sealed class TableSlipSpecs : TableBench
         }));
         Assert.Contains("would ignore a unique", Refusal(release => release.Has<Login, int>()));
         Assert.Contains("can run twice", Refusal(release => release.Runs((Charge _) => { })));
+        Assert.Contains("two names for one number", Refusal(release => release.Has<int, Plan>()));
         Assert.Contains("could swap", Refusal(release => release.Has<int, (int Sold, int Left)>()));
         Assert.Contains("would hide a rename", Refusal(release =>
         {
@@ -216,7 +219,7 @@ public sealed class TableSlipSpecs : TableBench
             Email = email.Trim();
         }
 
-        public string Email { get; init; }
+        public string? Email { get; init; }
 
         public int? Age { get; init; }
 
