@@ -8,16 +8,16 @@ namespace Raft.Actors.Machines;
 internal record struct TableHead(RowSum Rows, long Position) : IRowHead<TableHead>
 {
     /// <summary>See <see cref="MetaKind"/>. An image begins with these, so its reader has the catalog first.</summary>
-    public static readonly RowTable Meta = new(0, "Meta", HasNames: true);
+    public static readonly RowTable Meta = new(0, "Meta", HasNames: true, HasLargeValues: true);
 
     /// <summary>The id of a table and the <see cref="KeyBytes"/> of a key: the <see cref="TableRow"/>.</summary>
-    public static readonly RowTable Data = new(1, "Data", HasNames: true);
+    public static readonly RowTable Data = new(1, "Data", HasNames: true, HasLargeValues: true);
 
     /// <summary>The id of an index, its values and the row's key: the length of that key.</summary>
     public static readonly RowTable Entries = new(2, "Entries", HasNames: true);
 
     /// <summary>See <see cref="Machines.Receipts"/>.</summary>
-    public static readonly RowTable Receipts = new(3, "Receipts", HasNames: true);
+    public static readonly RowTable Receipts = new(3, "Receipts", HasNames: true, HasLargeValues: true);
 
     private const int Format = 'T' | ('B' << 8) | ('L' << 16) | (1 << 24);
 

@@ -113,6 +113,29 @@ public sealed class TableFileSpecs : TableBench, IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1980)]
+    [InlineData(2100)]
+    [InlineData(4200)]
+    [InlineData(10_500)]
+    public void Rows_of_any_size_need_at_most_twice_their_bytes_and_leave_nothing_behind(int length)
+    {
+        var before = new FileInfo(FilePath).Length;
+        Load(_items, 90, key => $"{key}".PadRight(length));
+        Snapshot().Commit();
+
+        Assert.InRange(new FileInfo(FilePath).Length - before, 0, 2 * 90 * length);
+        Assert.Equal("7".PadRight(length), Read(() => _items[7]));
+        Assert.Equal(90, Read(() => _items.Seek().Count(item => item.Value.Length == length)));
+
+        Load(_items, 45, _ => "new");
+        Do(() => Enumerable.Range(46, 45).ToList().ForEach(key => _items.Remove(key)));
+        Snapshot().Commit();
+        Engine.Disk.Rows.Shrink();
+
+        Assert.Equal(("new", before), (Read(() => _items[7]), new FileInfo(FilePath).Length));
+    }
+
     private IStateChanges Snapshot() => Engine.Disk.CaptureChanges(Index)!;
 
     private T Use<T>(Func<FileStream, T> use)

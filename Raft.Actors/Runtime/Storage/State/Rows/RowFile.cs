@@ -13,7 +13,7 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
         $"CREATE TABLE IF NOT EXISTS {table} (number INTEGER, value BLOB NOT NULL, checksum INTEGER NOT NULL, "
         + (table.HasNames
             ? "name BLOB, PRIMARY KEY (name, number)) STRICT, WITHOUT ROWID;"
-            : "PRIMARY KEY (number)) STRICT;")));
+            : "PRIMARY KEY (number)) STRICT;") + LargeValues.SchemaOf(table)));
 
     public long Position => file.Position;
 
@@ -57,6 +57,7 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     private void Write(IEnumerable<Row> rows)
     {
         var statements = new Statement?[THead.Layout.Tables.Count * 2];
+        var large = THead.Layout.Tables.Select(table => new LargeValues(file.Writer, table)).ToList();
         try
         {
             foreach (var row in rows)
@@ -66,14 +67,15 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
                 var write = statements[place] ??= file.Writer.Prepare(row.IsDeleted
                     ? $"DELETE FROM {table} WHERE {table.KeyCondition}"
                     : $"INSERT OR REPLACE INTO {table} VALUES (?1, ?2, ?3{(table.HasNames ? ", ?4" : "")})");
-                RowReader.BindKey(row.IsDeleted ? write : write.Bind(2, row.Value.Span).Bind(3, row.Checksum), row)
-                    .Execute();
+                var value = table.HasLargeValues && large[table.Number].TryKeep(row) ? [] : row.Value.Span;
+                RowReader.BindKey(row.IsDeleted ? write : write.Bind(2, value).Bind(3, row.Checksum), row).Execute();
             }
         }
         finally
         {
             foreach (var statement in statements)
                 statement?.Dispose();
+            large.ForEach(values => values.Dispose());
         }
     }
 }

@@ -4,7 +4,8 @@ namespace Raft.Actors.Storage.State;
 /// <param name="Number">Its place in the <see cref="RowLayout"/>.</param>
 /// <param name="Name">Its name in SQL.</param>
 /// <param name="HasNames">Whether its keys have a name before their number.</param>
-internal sealed record RowTable(byte Number, string Name, bool HasNames)
+/// <param name="HasLargeValues">Whether it keeps those apart: see <see cref="LargeValues"/>.</param>
+internal sealed record RowTable(byte Number, string Name, bool HasNames, bool HasLargeValues = false)
 {
     /// <summary>The SQL that selects one row.</summary>
     public string KeyCondition => HasNames ? "name = ?4 AND number = ?1" : "number = ?1";

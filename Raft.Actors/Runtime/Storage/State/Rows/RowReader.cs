@@ -11,6 +11,7 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
     private readonly Statement?[] _unused = new Statement?[layout.Tables.Count * 3];
 
     private readonly KnownGaps?[] _gaps = new KnownGaps?[layout.Tables.Count];      // in the kept view
+    private readonly List<LargeValues> _large = [.. layout.Tables.Select(table => new LargeValues(database, table))];
 
     public Database Database => database;
 
@@ -85,6 +86,7 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
     {
         foreach (var statement in _unused)
             statement?.Dispose();
+        _large.ForEach(values => values.Dispose());
         database.Dispose();
     }
 
@@ -101,10 +103,15 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
         }
     }
 
-    private Row RowIn(Statement select, RowTable table, ReadOnlyMemory<byte> name, long number) =>
-        new Row(table, name, number, select.Blob(1).ToArray()) is var row && row.Checksum == select.Number(2)
+    private Row RowIn(Statement select, RowTable table, ReadOnlyMemory<byte> name, long number)
+    {
+        var value = select.Blob(1).ToArray();
+        if (value is [] && table.HasLargeValues)
+            value = _large[table.Number].Read(Row.Key(table, name, number));
+        return new Row(table, name, number, value) is var row && row.Checksum == select.Number(2)
             ? row
             : throw database.DamageOf($"a row of {table} has a wrong checksum");
+    }
 
     private static int PlaceOf(Row key, int direction) => (key.Table.Number * 3) + direction + 1;
 
