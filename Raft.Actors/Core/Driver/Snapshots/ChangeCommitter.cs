@@ -12,7 +12,8 @@ namespace Raft.Actors.Driver;
 /// <param name="node">The node.</param>
 /// <param name="thread">Its thread.</param>
 /// <param name="ended">Called when there are no changes in progress any more.</param>
-internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Action ended)
+/// <param name="delayed">Called each time a commit has failed and will be tried again.</param>
+internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Action ended, Action<Exception> delayed)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -74,6 +75,7 @@ internal sealed class ChangeCommitter(INodeState node, INodeThread thread, Actio
             thread.Warn("The state on the disk was not changed. The node tries again", failure);
             DueAt = node.Now + RetryDelay;
             thread.Arm();
+            delayed(failure);
         }
         else if (!thread.Repairs(failure))
             thread.Stop($"the state machine cannot change its state on the disk: {failure.Message}", failure);

@@ -18,17 +18,20 @@ internal static class DiskPlan
     /// <summary>For a second image while the first is still read, or the damaged file that a repair keeps.</summary>
     private const int Spare = 2;
 
+    /// <summary>The most that rows take in SQLite, as a multiple of their size: a page may be half empty.</summary>
+    private const int InFile = 2;
+
     private const long LeastReserve = 8 << 20, LeastChanges = 1 << 20;
 
     /// <summary>The free space that a node at rest needs for a backup, or to send or receive the state.</summary>
     public static long FreeAtRest(long stateBytes) => (Spare * stateBytes) + Reserve(stateBytes);
 
-    /// <summary>
-    /// The free space below which builds and fills pause. The changes that wait in memory go into an image, SQLite's
-    /// log and the file, and the work goes on until the next measurement.
-    /// </summary>
+    /// <summary>The changes that wait in memory go into an image, SQLite's log and the file.</summary>
+    public static long ForChanges(long changedBytes) => (1 + InFile + InFile) * changedBytes;
+
+    /// <summary>The free space below which builds and fills pause. They go on until the next measurement.</summary>
     public static long FreeForWork(long stateBytes, long changedBytes) =>
-        Reserve(stateBytes) + (3 * changedBytes) + (8 * LeastReserve);
+        Reserve(stateBytes) + ForChanges(changedBytes) + (8 * LeastReserve);
 
     /// <summary>Whether only the changes in memory hold up that work, so that a snapshot may let it go on.</summary>
     public static bool WorkAwaitsSnapshot(long? freeBytes, long stateBytes, long changedBytes) =>
@@ -40,19 +43,27 @@ internal static class DiskPlan
     public static void CheckWriting(long? freeBytes, long stateBytes, long writtenBytes, bool takesWrites = true) =>
         Check(freeBytes, Math.Max(0, stateBytes - writtenBytes) + (takesWrites ? Reserve(stateBytes) : LeastReserve));
 
+    /// <summary>Why a backup must not even begin with its snapshot, or null.</summary>
+    public static IOException? RefusalOfBackup(long? freeBytes, long changedBytes) =>
+        Refusal(freeBytes, ForChanges(changedBytes) + (2 * LeastReserve));
+
     /// <summary>Refuses a leader's image unless it fits, and also the file that replaces the node's own.</summary>
     /// <exception cref="IOException">There is no room for them.</exception>
     public static void CheckReceiving(long? freeBytes, long imageBytes, long receivedBytes, long ownBytes) => Check(
-        freeBytes, imageBytes - receivedBytes + Math.Max(0, (imageBytes * 3 / 2) - ownBytes) + LeastReserve);
+        freeBytes, imageBytes - receivedBytes + Math.Max(0, (imageBytes * InFile) - ownBytes) + LeastReserve);
 
     /// <summary>What writes need meanwhile. A snapshot of scattered rows can put that into SQLite's log.</summary>
     private static long Reserve(long stateBytes) => (2 * LeastReserve) + Math.Min(stateBytes, 1 << 30);
 
     private static void Check(long? freeBytes, long neededBytes)
     {
-        if (freeBytes < neededBytes)
-            throw new IOException(FormattableString.Invariant(
-                $"the disk has {freeBytes >> 20} MiB free, and the rest of this work needs {neededBytes >> 20} MiB. ")
-                + "Free some space, or enlarge the disk");
+        if (Refusal(freeBytes, neededBytes) is { } full)
+            throw full;
     }
+
+    private static IOException? Refusal(long? freeBytes, long neededBytes) => freeBytes < neededBytes
+        ? new(FormattableString.Invariant(
+                $"the disk has {freeBytes >> 20} MiB free, and the rest of this work needs {neededBytes >> 20} MiB. ")
+            + "Free some space, or enlarge the disk")
+        : null;
 }

@@ -26,6 +26,12 @@ internal sealed class SnapshotCallers(INodeState node, Func<LedgerSnapshot?> lat
         }
 
         var waits = node.Applier.AppliedIndex > Covered;
+        if (waits && wantsImage && whole.Refusal is { } full)
+        {
+            caller.Answer(whole.NoImage(full.Message));
+            return false;
+        }
+
         if (waits)
             _callers.Add((caller, wantsImage, node.Applier.AppliedIndex));
         else
@@ -42,6 +48,14 @@ internal sealed class SnapshotCallers(INodeState node, Func<LedgerSnapshot?> lat
             Report(caller, wantsImage, upTo, failure);
     }
 
+    /// <summary>The state on the disk cannot be changed. A backup has no time limit, so it must not wait.</summary>
+    public void RefuseBackups(Exception failure)
+    {
+        _callers.FindAll(one => one.WantsImage).ForEach(one => one.Caller.Answer(whole.NoImage(failure.Message)));
+        _callers.RemoveAll(one => one.WantsImage);
+        whole.Refuse(failure);
+    }
+
     private void Report(ICaller caller, bool wantsImage, long upTo, Exception? cause)
     {
         var failure = cause is null ? null : $"the snapshot was not saved: {cause.Message}";
@@ -50,8 +64,10 @@ internal sealed class SnapshotCallers(INodeState node, Func<LedgerSnapshot?> lat
                 failure is null ? new CommandAnswer.Committed(Covered, node.Ledger.Term, default)
                 : cause is UnrestorableStateException ? new CommandAnswer.Refused(failure)      // so would a retry be
                 : new CommandAnswer.NotCommitted(failure));
-        else if (failure is not null || latest() is null)
-            caller.Answer(new NoAnswer(failure ?? "this node has applied no entries, so there is no backup"));
+        else if (failure is not null)
+            caller.Answer(whole.NoImage(failure));
+        else if (latest() is null)
+            caller.Answer(new NoAnswer("this node has applied no entries, so there is no backup"));
         else
             whole.Answer(caller, upTo);
     }

@@ -32,7 +32,8 @@ internal sealed class SnapshotHealth(
         {
             var latest = kept.Latest?.Snapshot.SizeBytes ?? 0;
             var changed = Math.Max(node.Applier.UncommittedBytes, kept.Latest?.ChangesSince is null ? 0 : latest);
-            return changed > 0 ? 2 * changed : Math.Max(0, latest + pace.UnsavedBytes - kept.OlderImageBytes);
+            return node.Abilities.Tables is not null ? DiskPlan.ForChanges(changed)
+                : changed > 0 ? 2 * changed : Math.Max(0, latest + pace.UnsavedBytes - kept.OlderImageBytes);
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class SnapshotManager
         _space = new UnusedSpace(node, thread, Kept, _pace, _warnings);
         var open = new OpenImages(node.Applier.Disk.Stopped);
         _installer = new SnapshotInstaller(node, thread, images, open, _numbers, _warnings);
-        _changes = new ChangeCommitter(node, thread, Rest);
+        _changes = new ChangeCommitter(node, thread, Rest, failure => _callers!.RefuseBackups(failure));
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
         _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
         _sender = new ImageSender(node, thread, images, open, Whole);

@@ -45,6 +45,23 @@ internal sealed class WholeImages(
     /// <summary>The time to delete an image that nobody reads, or <see cref="TimeSpan.MaxValue"/>.</summary>
     public TimeSpan DueAt => _written is null ? TimeSpan.MaxValue : _usedAt + KeptFor;
 
+    /// <inheritdoc cref="DiskPlan.RefusalOfBackup"/>
+    public IOException? Refusal => node.Abilities.Tables is null
+        ? null
+        : DiskPlan.RefusalOfBackup(images.FreeBytes, node.Applier.UncommittedBytes);
+
+    /// <summary>The answer after which a client asks another member for the backup.</summary>
+    public NoAnswer NoImage(string why) => new($"on {node.Settings.Node}, {NotWritten}: {why}");
+
+    /// <summary>Ends the wait of the backups, unless an image is being written.</summary>
+    public void Refuse(Exception failure)
+    {
+        if (_writing is not null)
+            return;
+        _backups.ForEach(backup => backup.Caller.Answer(NoImage(failure.Message)));
+        _backups.Clear();
+    }
+
     /// <summary>A follower needs a whole image.</summary>
     public void Want()
     {
@@ -160,9 +177,7 @@ internal sealed class WholeImages(
             warnings.Warn("The whole image for followers and backups was not written", failure);
             thread.Repairs(failure);
             _tryAt = node.Now + RetryDelay;
-            foreach (var (caller, _) in _backups)
-                caller.Answer(new NoAnswer($"on {node.Settings.Node}, {NotWritten}: {failure.Message}"));
-            _backups.Clear();
+            Refuse(failure);
             return _written is null || IsSent ? null : Forget();        // the next try may need its room
         }
 
