@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Raft.Actors.Machines;
 
 /// <summary>
@@ -168,8 +166,6 @@ internal sealed class CatalogMerge
                 + "flags, and add another member for the new combination.");
         if (!stored.HasTypeOf(own))
             return Refuse(stored, path, $"is stored as {stored}, and this release has {own}. {Instead(isKey)}");
-        if (stored is { RefusesNull: false, Default: "null" } && own.RefusesNull && IsUnfilledColumn(path))
-            return Refuse(stored, path, "can be null in rows. Keep it nullable until a Fill of it is complete.");
         if (IsAbstract(own) && !IsAbstract(stored))
             return Refuse(stored, path, $"is stored without a subclass, so it cannot be abstract. {Instead(isKey)}");
         if (MovedElement(stored, own) is { } moved)
@@ -198,10 +194,6 @@ internal sealed class CatalogMerge
             ? "The type of a key or an indexed property cannot change: add another table or property."
             : "Keep its type. For another one, add a property and fill it.";
     }
-
-    private bool IsUnfilledColumn(string path) => _catalog.Tables.Any(table => table.Name == EndsOf(path).Owner)
-        && !_catalog.Steps.Any(step => step.Kind == StepKind.Fill && step.Version <= _catalog.CompleteVersion
-            && TableCatalog.IsWithin(Regex.Replace(path, @"\(.*?\)", ""), step.Path));
 
     private List<Shape> MergeNamed(Shape stored, Shape own, string path, bool isKey)
     {

@@ -8,16 +8,19 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class UnfilledRows(TableRelease release, TableTransaction tables)
 {
-    private readonly SortedDictionary<Row, (TableAccess Table, bool IsNew)> _rows = new(Row.Order);
+    private readonly SortedDictionary<Row, (TableAccess Table, Row? Old)> _rows = new(Row.Order);
 
-    /// <summary>The fills that have yet to reach a row that the handler has read.</summary>
-    private readonly HashSet<TableFill> _awaited = [];
+    /// <summary>The values that the handler has read, and that a fill has yet to reach.</summary>
+    private readonly HashSet<(TableFill Fill, object? Value)> _unfilled = [];
 
-    public void Add(TableAccess table, Row key, bool isNew) => _rows.TryAdd(key, (table, isNew));
+    public void Add(TableAccess table, Row key, Row? old) => _rows.TryAdd(key, (table, old));
 
-    public void Read(TableAccess table, Row row) => _awaited.UnionWith(tables.Jobs
-        .Where(job => job.Kind == JobKind.Fill && (job.Pass == FillPass.Trial || !job.Misses(row)))
-        .Select(job => release.Fills[(job.Version, job.Subject)]).Where(fill => fill.Table == table));
+    public void Read(TableAccess table, Row key, object row) => _unfilled.UnionWith(
+        from job in tables.Jobs
+        where job.Kind == JobKind.Fill && (job.Pass == FillPass.Trial || !job.Misses(key))
+        let fill = release.Fills[(job.Version, job.Subject)]
+        where fill.Table == table
+        select (fill, fill.Field.GetValue(row)));
 
     /// <exception cref="CommandFailedException">The command must wait for the fill, or for its correction.</exception>
     public void Fill()
@@ -29,11 +32,10 @@ internal sealed class UnfilledRows(TableRelease release, TableTransaction tables
             .OfType<TableFill>().TakeWhile(fill => !ReferenceEquals(fill, running));
         try
         {
-            foreach (var fill in complete.Where(MayBeCopiedPast))
-                Fill(fill, mayReplace: true, _ => true);
+            foreach (var fill in complete)
+                Fill(fill, job: null);
             if (job.Pass != FillPass.Trial)
-                Fill(running, mayReplace: job.Pass == FillPass.Tried, key =>
-                    job.Misses(key) && (_rows[key].IsNew || MayBeCopiedPast(running)));
+                Fill(running, job);
         }
         catch (CommandFailedException failed) when (!failed.IsTemporary)
         {
@@ -41,17 +43,25 @@ internal sealed class UnfilledRows(TableRelease release, TableTransaction tables
         }
     }
 
-    /// <summary>Otherwise a value that the handler has stored is its own choice, even if it is the default.</summary>
-    private bool MayBeCopiedPast(TableFill fill) => _awaited.Any(
-        source => ReferenceEquals(source, fill) || (source.Table != fill.Table && source.Column == fill.Column));
-
-    private void Fill(TableFill fill, bool mayReplace, Func<Row, bool> isMissed)
+    /// <summary>Only new rows are filled. In an existing one, nothing tells a copy from the caller's choice.</summary>
+    private void Fill(TableFill fill, TableJob? job)
     {
-        var allowed = mayReplace ? fill : fill with { Overwrites = false };
-        foreach (var (key, _) in _rows.Where(row => row.Value.Table == fill.Table && isMissed(row.Key)))
+        var allowed = job is { Pass: FillPass.Plain } ? fill with { Overwrites = false } : fill;
+        var sources = _unfilled
+            .Where(one => one.Fill == fill || (one.Fill.Table != fill.Table && one.Fill.Field == fill.Field))
+            .Select(one => one.Value).ToHashSet();
+        foreach (var (key, (table, old)) in _rows)
         {
-            if (tables.Rows.Find(key) is { } row && fill.Table.MayFill(tables, row, allowed))
-                fill.Table.Fill(tables, row, fill);
+            if (table != fill.Table || job?.Misses(key) == false || tables.Rows.Find(key) is not { } row
+                || !table.MayFill(tables, row, allowed))
+                continue;
+            var mayBeCopy = sources.Count > 0 && sources.Contains(ValueIn(row));
+            if (old is null && (job is not null || mayBeCopy))
+                table.Fill(tables, row, fill);
+            else if (mayBeCopy && !Equals(ValueIn(old!), ValueIn(row)))
+                throw new CommandFailedException($"it may replace {table.Name}.{fill.Column} by an unfilled value");
         }
+
+        object? ValueIn(Row row) => fill.Field.GetValue(fill.Table.RowIn(tables, row));
     }
 }

@@ -47,9 +47,6 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
     /// <summary>Whether it is a nullable value type. Any reference can be null in stored data.</summary>
     public bool IsNullable { get; init; }
 
-    /// <summary>In a catalog: whether the first declaration of a property has ruled out null.</summary>
-    public bool RefusesNull { get; init; }
-
     /// <summary>The JSON of a property in data that lacks it, or null if it is required.</summary>
     public string? Default { get; init; }
 
@@ -77,7 +74,6 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
         var shape = new Shape(from.Text(), (ShapeKind)from.UpTo((byte)ShapeKind.Recursive), from.Text(), [])
         {
             IsNullable = from.Flag(),
-            RefusesNull = from.Flag(),
             Default = from.Text() is { Length: > 0 } json ? json : null,
             Since = from.Number(),
             DefaultSince = from.Number(),
@@ -91,7 +87,7 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     public CompactWriter WriteTo(CompactWriter to)
     {
-        to.Text(Name).Byte((byte)Kind).Text(Type).Flag(IsNullable).Flag(RefusesNull).Text(Default ?? "").Number(Since)
+        to.Text(Name).Byte((byte)Kind).Text(Type).Flag(IsNullable).Text(Default ?? "").Number(Since)
             .Number(DefaultSince).Text(Elements).Number(Parts.Length);
         foreach (var part in Parts)
             part.WriteTo(to);

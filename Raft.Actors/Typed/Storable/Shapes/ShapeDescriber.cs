@@ -132,7 +132,6 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
                 Name = member.Name,
                 CodeName = stored.Declared.Name,
                 Since = JsonContracts.VersionOf(member),
-                RefusesNull = isForCatalog && !member.IsGetNullable,
                 Elements = string.Join(',', elements),
                 Default = TryDefault(contract, member, stored, out var value)
                     ? JsonOf(value, member.PropertyType, special)

@@ -26,11 +26,10 @@ public sealed class RunningFillSpecs : TableBench
     }
 
     [Theory]
-    [InlineData(null, false, 2)]
-    [InlineData(null, true, 2)]
-    [InlineData(null, false, 3)]
-    [InlineData(70, true, 2)]
-    public void A_row_that_moves_to_a_table_whose_fill_is_complete_is_filled(int? outdated, bool exists, int version)
+    [InlineData(null, 2)]
+    [InlineData(null, 3)]
+    [InlineData(70, 2)]
+    public void A_row_that_moves_to_a_table_whose_fill_is_complete_is_filled(int? outdated, int version)
     {
         Begin(steps: 2, release =>
         {
@@ -38,23 +37,32 @@ public sealed class RunningFillSpecs : TableBench
             release.Fills(_items, row => row.Total, (_, row) => row.Net, overwrite: outdated is not null, version);
         });
         Do(() => _items.Set(9, new(9, outdated)));
-        Do(() => _others.Set(exists ? 9 : 8, new(1, 1)));
 
         Do(() => _others.Set(9, _items[9]));
 
         Assert.Equal(9, Read(() => _others[9].Total));
     }
 
-    [Fact]
-    public void A_command_can_clear_a_value_that_was_filled()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_fill_returns_to_an_existing_row_and_a_copy_onto_one_waits(bool overwrite)
     {
-        Begin(steps: 1, release => release.Fills(_items, row => row.Total, (_, row) => row.Net));
+        Begin(steps: overwrite ? 3 : 2, release =>
+        {
+            release.Fills(_others, row => row.Total, (_, row) => row.Net, overwrite);
+            release.Fills(_items, row => row.Total, (_, row) => row.Net);
+        });
+        Load(_others, 2, key => new(key));
 
         Do(() => _items.Set(1, _items[1] with { Total = null }));
-        Do(() => _items.Set(2, _items[9]));
+        Do(() => _others.Set(1, _others[1] with { Net = _items[9].Net }));
+        Do(() => _others.Set(2, new(_items[9].Net, Total: 50)));
+        Waits(() => Do(() => _items.Set(2, _items[9])));
+        Waits(() => Do(() => _others.Set(2, _items[9])));
         FinishChores();
 
-        Assert.Equal((null, 9), Read(() => (_items[1].Total, _items[2].Total)));
+        Assert.Equal([new(1), new(9), new(9, 50)], Read<Invoice[]>(() => [_items[1], _others[1], _others[2]]));
     }
 
     [Fact]

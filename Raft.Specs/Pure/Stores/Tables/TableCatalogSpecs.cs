@@ -80,20 +80,6 @@ public sealed class TableCatalogSpecs : TableBench
     }
 
     [Fact]
-    public void A_property_whose_first_default_is_null_stays_nullable_until_it_is_filled()
-    {
-        Load(Deploy<Order>(), 1, _ => new(5));
-        Refuses<Noted>("'items.Note' can be null");
-
-        DeployFill(_ => "new");
-        Activate();
-        FinishChores();
-
-        var items = Deploy<Noted>((release, _) => release.Follows(2));
-        Assert.Equal("new", Read(() => items[1].Note));
-    }
-
-    [Fact]
     public void A_key_cannot_grow_and_a_tuple_cannot_be_reordered()
     {
         Deploy(release => release.Has<Bare, Pair>());
@@ -279,8 +265,6 @@ public sealed class TableCatalogSpecs : TableBench
     private sealed record Bare(int Due);
 
     private sealed record Order(int Due, string? Note = null);
-
-    private sealed record Noted(int Due, string Note = "");
 
     private sealed record Commented(int Due, string? Comment = null);
 

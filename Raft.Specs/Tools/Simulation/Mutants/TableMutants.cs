@@ -41,7 +41,7 @@ internal static class TableMutants
         new("tables: an old release runs after an activation", nameof(CatalogMerge),
             "_schema.Newest < active", "_schema.Newest < 0") { Spec = Catalog },
         new("tables: a fill misses a row that moves behind it", nameof(UnfilledRows),
-            "job.Misses(key)", "job.EndsBefore(key)") { Spec = Catalog },
+            "job?.Misses(key)", "job?.EndsBefore(key)") { Spec = Catalog },
         new("tables: a half-built index answers", nameof(TableAccess),
             "is not { } build", "is not { IsStuck: true } build") { Spec = Indexes },
         new("tables: an index misses the writes during its build", nameof(IndexEntries),
