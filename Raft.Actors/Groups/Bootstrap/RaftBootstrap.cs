@@ -106,14 +106,14 @@ public sealed record BootstrapHost(
 public sealed class BootstrapRefusedException(string? message) : InvalidOperationException(message)
 {
     /// <summary>The kind of the refusal, for scripts.</summary>
-    public BootstrapRefusal Reason { get; init; }
+    internal BootstrapRefusal Reason { get; init; }
 
     /// <inheritdoc cref="FoundingCheck.Command"/>
     internal string? Command { get; init; }
 }
 
 /// <summary>Why an order to found groups was refused.</summary>
-public enum BootstrapRefusal
+internal enum BootstrapRefusal
 {
     /// <summary>A setting is wrong, or only some of the data exists. Read the message.</summary>
     NeedsOperator,
