@@ -75,8 +75,10 @@ internal sealed class TypedBytes
 
     private readonly AkkaFormat? _akka;
     private readonly JsonFormat? _json;
+    private readonly bool _refusesRenames;      // in replies. Only tables do, as other machines were released without
 
-    private TypedBytes(AkkaFormat? akka, JsonFormat? json) => (_akka, _json) = (akka, json);
+    private TypedBytes(AkkaFormat? akka, JsonFormat? json, bool refusesRenames = false) =>
+        (_akka, _json, _refusesRenames) = (akka, json, refusesRenames);
 
     /// <summary>Whether it knows Akka's serialization.</summary>
     public bool HasAkka => _akka is not null;
@@ -94,7 +96,8 @@ internal sealed class TypedBytes
     public static ReadOnlySpan<byte> JsonStart => [Version, sizeof(int), JsonId & 0xFF, JsonId >> 8, 0, 0];
 
     /// <summary>Uses only <see cref="StorableTypes"/>.</summary>
-    public static TypedBytes ForStorable(JsonSerializerOptions? json) => new(null, JsonFormat.OfStorable(json));
+    public static TypedBytes ForStorable(JsonSerializerOptions? json, bool refusesRenames = false) =>
+        new(null, JsonFormat.OfStorable(json), refusesRenames);
 
     /// <summary>Writes a frame up to its JSON, with room for more bytes. Marks follow the JSON in the frame.</summary>
     public static CompactWriter JsonHead(object? value, string name, int version, long length, int room, int marks = 0)
@@ -244,7 +247,23 @@ internal sealed class TypedBytes
     public Decoded ReadStored(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Stored);
 
     /// <summary>Reads an answer.</summary>
-    public Decoded ReadAnswer(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Answer);
+    public Decoded ReadAnswer(ReadOnlyMemory<byte> written, Type expected) =>
+        _refusesRenames ? ReadUnlessRenamed(written, expected) : Read(written, expected, Purpose.Answer);
+
+    /// <summary>The same, but a <see cref="RenamedReply"/> cannot be read.</summary>
+    public Decoded ReadUnlessRenamed(ReadOnlyMemory<byte> written, Type expected)
+    {
+        if (Read(written, expected) is ({ Value: not null } or { IsNull: true }) and var withoutUnknown)
+            return withoutUnknown;
+        var read = Read(written, expected, Purpose.Answer);
+        return read.Value is not null
+            && RenamedReply.In(Parse(written), Parse(WriteJson(read.Value, expected, Purpose.Answer))) is { } problem
+            ? new(null, problem)
+            : read;
+
+        static JsonElement Parse(ReadOnlyMemory<byte> frame) =>
+            JsonElement.Parse(JsonIn(frame).Span, new() { MaxDepth = int.MaxValue });       // it has been read already
+    }
 
     /// <summary>Reads an object. Invalid bytes and a refusal give the reason.</summary>
     public Decoded Read(ReadOnlyMemory<byte> written, Type expected) => Read(written, expected, Purpose.Other);

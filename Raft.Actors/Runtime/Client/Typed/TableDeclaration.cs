@@ -24,7 +24,7 @@ internal static class TableDeclaration
         return answer switch
         {
             CommandAnswer.Committed => null,
-            CommandAnswer.Failed failed => new CommandAnswer.Refused(failed.Reason),
+            CommandAnswer.Failed failed => new CommandAnswer.NeedsUpgrade(failed.Reason, []),
             CommandAnswer.Unknown unknown => new CommandAnswer.NotCommitted(unknown.Reason),
             CommandAnswer.NoSession lost => new CommandAnswer.NotCommitted(lost.Reason),
             _ => answer,

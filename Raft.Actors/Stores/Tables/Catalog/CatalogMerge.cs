@@ -228,7 +228,9 @@ internal sealed class CatalogMerge
                 return Refuse(
                     part, path,
                     $"is stored, and this release lacks it and adds {other.CodeName ?? other.Name}. If it is renamed, "
-                    + $"write {RenameOf(part, parent)}. If the two are unrelated, write "
+                    + $"write {RenameOf(part, parent)}. "
+                    + (other.HasTypeOf(part) ? "" : "To move its values, keep both and fill the new one. ")
+                    + "If the two are unrelated, write "
                     + $"{(NeedsDefault(part, parent) ? DropOf(path) : $"Unrelated(\"{path}\")")} in the constructor.");
             // No rollback leads to before an activation.
             if (_catalog.Steps.LastOrDefault(step => TableCatalog.IsWithin(path, step.Path)) is

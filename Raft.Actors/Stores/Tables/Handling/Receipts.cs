@@ -68,7 +68,7 @@ internal sealed class Receipts(
             return null;
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
         var problem = !IsRepetitionOf(json, revision) ? "with other values"
-            : Misreading(bytes.ReadAnswer(reply, type)) is { } why ? $"but this release cannot read its reply: {why}"
+            : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why ? $"but this release cannot read its reply: {why}"
             : null;
         return problem is null ? reply : throw new CommandFailedException(
             $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");

@@ -19,13 +19,10 @@ internal sealed class StoredReply(CatalogBinding binding, long revision)
             return First(stored.EnumerateArray().Zip(seen.EnumerateArray(), Misreading));
         if (stored.ValueKind != JsonValueKind.Object || seen.ValueKind != JsonValueKind.Object)
             return null;
-        var lacking = stored.EnumerateObject().Select(one => one.Name)
-            .FirstOrDefault(name => !seen.TryGetProperty(name, out _));
         return First(seen.EnumerateObject().Select(own => stored.TryGetProperty(own.Name, out var first) switch
         {
             true when IsReused(own.Name) => $"its {own.Name} has been dropped since",
             true => Misreading(first, own.Value),
-            false when lacking is not null => $"it has {lacking}, and this release expects {own.Name}",
             false when Edited.Contains(own.Name) => $"it lacks {own.Name}, whose default has been edited",
             false => null,
         }));

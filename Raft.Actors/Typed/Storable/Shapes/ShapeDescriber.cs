@@ -38,6 +38,10 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
         var kind => kind == typeof(ImmutableStack<>) ? Shape.Stack : Shape.List,
     };
 
+    // It would be stored as a number, to which a later release can give any name.
+    private static bool IsUnnamed(object? value) =>
+        value is Enum && !value.GetType().IsDefined(typeof(FlagsAttribute)) && !Enum.IsDefined(value.GetType(), value);
+
     private static string NameOf(Type type) => TypeNames.Of(type)?.Name ?? TypeNames.Show(type);
 
     /// <param name="declared">The type.</param>
@@ -133,7 +137,7 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
                 CodeName = stored.Declared.Name,
                 Since = JsonContracts.VersionOf(member),
                 Elements = string.Join(',', elements),
-                Default = TryDefault(contract, member, stored, out var value)
+                Default = TryDefault(contract, member, stored, out var value) && !(isForCatalog && IsUnnamed(value))
                     ? JsonOf(value, member.PropertyType, special)
                     : null,
             };

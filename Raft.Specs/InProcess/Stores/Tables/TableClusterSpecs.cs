@@ -33,6 +33,18 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void A_reply_may_have_an_unknown_property_but_a_renamed_one_never_becomes_a_default()
+    {
+        var users = new UserTables(_ward, nodes: 1, first: () => new OpenTables(
+            release => release.On(RaftList<Price> (Quote _) => [new(Net: 1, Fee: 50)])));
+
+        var renamed = users.Get(client => client.TrySend(new RenamedQuote())).Outcome;
+
+        Assert.Contains("this release expects Charge", Assert.IsType<CommandAnswer.Unknown>(renamed).Reason);
+        Assert.Equal(1, users.Send(new PlainQuote()).Single().Net);
+    }
+
+    [Fact]
     public void An_old_leader_names_itself_for_a_command_that_it_does_not_know()
     {
         var users = new UserTables(_ward);
@@ -52,7 +64,7 @@ public sealed class TableClusterSpecs : IDisposable
         _ward.Pass(60);
 
         var refused = users.Get(client => client.TrySend(new Put(1, "ana")), leader).Outcome;
-        Assert.Contains("[RaftRenamed(\"Email\")]", Assert.IsType<CommandAnswer.Refused>(refused).Reason);
+        Assert.Contains("[RaftRenamed(\"Email\")]", Assert.IsType<CommandAnswer.NeedsUpgrade>(refused).Reason);
         Cluster.Wait(leader.Group().Client.Backup(Ward.Limit)).Dispose();
         Assert.Equal(leader, Cluster.WaitForLeader());
 
@@ -241,6 +253,21 @@ public sealed class TableClusterSpecs : IDisposable
             _ward.Follower.Group().Link.Tables!.Mismatch!,
             Assert.Throws<RaftCatalogException>(() => RaftCatalog.Verify(file, First)).Message);
     }
+
+    private sealed record Price(int Net, int Fee = 0);
+
+    private sealed record PlainPrice(int Net);
+
+    private sealed record RenamedPrice(int Net, int Charge = 0);
+
+    [RaftType("quote")]
+    private sealed record Quote : IRaftCommand<RaftList<Price>>;
+
+    [RaftType("quote")]
+    private sealed record PlainQuote : IRaftCommand<RaftList<PlainPrice>>;
+
+    [RaftType("quote")]
+    private sealed record RenamedQuote : IRaftCommand<RaftList<RenamedPrice>>;
 
     [RaftType("greet")]
     private sealed record Greet : IRaftCommand<int>;

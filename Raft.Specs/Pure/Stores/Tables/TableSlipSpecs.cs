@@ -291,6 +291,8 @@ public sealed class TableSlipSpecs : TableBench
         public RaftList<string> Tags { get; init; } = [];
 
         public int? Unset { get; init; }
+
+        public FileMode Unnamed { get; init; }
     }
 
     private sealed record OldInvoice(int Net);
