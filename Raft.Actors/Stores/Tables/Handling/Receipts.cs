@@ -70,8 +70,11 @@ internal sealed class Receipts(
         var problem = !IsRepetitionOf(json, revision) ? "with other values"
             : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why ? $"but this release cannot read its reply: {why}"
             : null;
-        return problem is null ? reply : throw new CommandFailedException(
-            $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
+        if (problem is not null)
+            throw new CommandFailedException(
+                $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
+        // The caller's release may have edited the default of a property that the stored reply lacks.
+        return bytes.Read(reply, type).Value is { } known ? bytes.WriteJson(known, type, Purpose.Answer) : reply;
 
         string? Misreading(Decoded read) => read.IsNull ? null : read.Value is null ? read.Problem
             : new StoredReply(tables.Binding, revision).Misreading(

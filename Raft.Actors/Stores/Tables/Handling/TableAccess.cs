@@ -45,7 +45,7 @@ internal sealed class TableAccess(
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
-        UnfilledIn(tables)?.Add(this, name, old);
+        UnfilledIn(tables)?.Add(this, name, isNew: old is null);
     }
 
     public bool Remove(object key)
@@ -90,9 +90,8 @@ internal sealed class TableAccess(
     public object RowIn(TableTransaction tables, Row row)
     {
         var table = tables.Binding[Name];
-        var value = Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
-        UnfilledIn(tables)?.Read(this, row, value);
-        return value;
+        UnfilledIn(tables)?.Read(this, row);
+        return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
     }
 
     /// <summary>
@@ -191,9 +190,7 @@ internal sealed class TableAccess(
     }
 
     private UnfilledRows? UnfilledIn(TableTransaction tables) =>
-        tables.IsInBackground || TableJob.RunningFill(tables.Jobs) is null
-            ? null
-            : tables.Unfilled ??= new(release, tables);
+        TableJob.RunningFill(tables.Jobs) is null ? null : tables.Unfilled ??= new(release, tables);
 
     private TableTransaction ToChange()
     {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -8,19 +9,19 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class UnfilledRows(TableRelease release, TableTransaction tables)
 {
-    private readonly SortedDictionary<Row, (TableAccess Table, Row? Old)> _rows = new(Row.Order);
+    private readonly SortedDictionary<Row, (TableAccess Table, bool IsNew)> _rows = new(Row.Order);
 
-    /// <summary>The values that the handler has read, and that a fill has yet to reach.</summary>
-    private readonly HashSet<(TableFill Fill, object? Value)> _unfilled = [];
+    /// <summary>The fills that have yet to reach a row that the handler has read.</summary>
+    private readonly HashSet<TableFill> _awaited = [];
 
-    public void Add(TableAccess table, Row key, Row? old) => _rows.TryAdd(key, (table, old));
+    public void Add(TableAccess table, Row key, bool isNew) => _rows.TryAdd(key, (table, isNew));
 
-    public void Read(TableAccess table, Row key, object row) => _unfilled.UnionWith(
+    public void Read(TableAccess table, Row key) => _awaited.UnionWith(
         from job in tables.Jobs
         where job.Kind == JobKind.Fill && (job.Pass == FillPass.Trial || !job.Misses(key))
         let fill = release.Fills[(job.Version, job.Subject)]
         where fill.Table == table
-        select (fill, fill.Field.GetValue(row)));
+        select fill);
 
     /// <exception cref="CommandFailedException">The command must wait for the fill, or for its correction.</exception>
     public void Fill()
@@ -47,21 +48,17 @@ internal sealed class UnfilledRows(TableRelease release, TableTransaction tables
     private void Fill(TableFill fill, TableJob? job)
     {
         var allowed = job is { Pass: FillPass.Plain } ? fill with { Overwrites = false } : fill;
-        var sources = _unfilled
-            .Where(one => one.Fill == fill || (one.Fill.Table != fill.Table && one.Fill.Field == fill.Field))
-            .Select(one => one.Value).ToHashSet();
-        foreach (var (key, (table, old)) in _rows)
+        var mayCopy = _awaited.Any(one => one == fill || (one.Table != fill.Table && one.Field == fill.Field));
+        foreach (var (key, (table, isNew)) in _rows)
         {
-            if (table != fill.Table || job?.Misses(key) == false || tables.Rows.Find(key) is not { } row
-                || !table.MayFill(tables, row, allowed))
+            if (table != fill.Table || job?.Misses(key) == false || !(mayCopy || (isNew && job is not null))
+                || tables.Rows.Find(key) is not { } row || !table.MayFill(tables, row, allowed))
                 continue;
-            var mayBeCopy = sources.Count > 0 && sources.Contains(ValueIn(row));
-            if (old is null && (job is not null || mayBeCopy))
-                table.Fill(tables, row, fill);
-            else if (mayBeCopy && !Equals(ValueIn(old!), ValueIn(row)))
+            table.Fill(tables, row, fill);
+            if (!isNew && !StoredJson.AreEqual(JsonOf(row), JsonOf(tables.Rows.Find(key)!)))
                 throw new CommandFailedException($"it may replace {table.Name}.{fill.Column} by an unfilled value");
         }
 
-        object? ValueIn(Row row) => fill.Field.GetValue(fill.Table.RowIn(tables, row));
+        static JsonElement JsonOf(Row row) => StoredJson.Parse(TableRow.Of(row).Json);
     }
 }

@@ -38,7 +38,7 @@ public sealed class RunningFillSpecs : TableBench
         });
         Do(() => _items.Set(9, new(9, outdated)));
 
-        Do(() => _others.Set(9, _items[9]));
+        Do(() => _others.Set(9, _items[9] with { Total = outdated + 1 }));
 
         Assert.Equal(9, Read(() => _others[9].Total));
     }
@@ -56,13 +56,13 @@ public sealed class RunningFillSpecs : TableBench
         Load(_others, 2, key => new(key));
 
         Do(() => _items.Set(1, _items[1] with { Total = null }));
-        Do(() => _others.Set(1, _others[1] with { Net = _items[9].Net }));
-        Do(() => _others.Set(2, new(_items[9].Net, Total: 50)));
+        Do(() => _others.Set(2, new(_items[9].Net, Total: 9)));
+        Waits(() => Do(() => _items.Set(1, _items[9])));
         Waits(() => Do(() => _items.Set(2, _items[9])));
-        Waits(() => Do(() => _others.Set(2, _items[9])));
+        Waits(() => Do(() => _others.Set(1, _items[9])));
         FinishChores();
 
-        Assert.Equal([new(1), new(9), new(9, 50)], Read<Invoice[]>(() => [_items[1], _others[1], _others[2]]));
+        Assert.Equal([new(1), new(1), new(9, 9)], Read<Invoice[]>(() => [_items[1], _others[1], _others[2]]));
     }
 
     [Fact]
