@@ -10,7 +10,14 @@ namespace Raft.Actors.Autopilot;
 /// <param name="owner">Names the group or the set at the beginning of a log line.</param>
 internal sealed class ClusterDowning(Cluster cluster, ILoggingAdapter log, string owner)
 {
-    private readonly DowningRule _rule = new(AutopilotActor.PlaceOf(cluster.SelfAddress), HasOtherResolver(cluster));
+    private const string Resolver = "akka.cluster.split-brain-resolver";
+
+    private readonly string? _role =
+        KeepsMajority(cluster) ? cluster.System.Settings.Config.GetString($"{Resolver}.keep-majority.role") : null;
+
+    private readonly DowningRule _rule = new(
+        AutopilotActor.PlaceOf(cluster.SelfAddress),
+        hasOtherResolver: cluster.DowningProvider is not NoDowning && !KeepsMajority(cluster));
 
     public void QuarantinedBy(Address member) => _rule.QuarantinedBy(AutopilotActor.PlaceOf(member));
 
@@ -26,7 +33,8 @@ internal sealed class ClusterDowning(Cluster cluster, ILoggingAdapter log, strin
                     from one in same
                     select new ClusterPeer(
                         same.Key, one.Status is not (MemberStatus.Joining or MemberStatus.WeaklyUp),
-                        !state.Unreachable.Contains(one), livenessOf(same.Key));
+                        !state.Unreachable.Contains(one), livenessOf(same.Key),
+                        string.IsNullOrEmpty(_role) || one.HasRole(_role));
         foreach (var member in _rule.Decide([.. peers], now).SelectMany(address => members[address]))
         {
             if (member.Address == cluster.SelfAddress)
@@ -37,12 +45,7 @@ internal sealed class ClusterDowning(Cluster cluster, ILoggingAdapter log, strin
         }
     }
 
-    private static bool HasOtherResolver(Cluster cluster)
-    {
-        var settings = cluster.System.Settings.Config.GetConfig("akka.cluster.split-brain-resolver");
-        return cluster.DowningProvider is not NoDowning
-            && (cluster.DowningProvider is not Akka.Cluster.SBR.SplitBrainResolverProvider
-                || settings.GetString("active-strategy") != "keep-majority"
-                || !string.IsNullOrEmpty(settings.GetString("keep-majority.role")));
-    }
+    private static bool KeepsMajority(Cluster cluster) =>
+        cluster.DowningProvider is Akka.Cluster.SBR.SplitBrainResolverProvider
+        && cluster.System.Settings.Config.GetString($"{Resolver}.active-strategy") == "keep-majority";
 }

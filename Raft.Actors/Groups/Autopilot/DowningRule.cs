@@ -20,7 +20,8 @@ internal enum Liveness
 /// <param name="IsUp">Whether it is a full member. During a partition, each side can admit only weak ones.</param>
 /// <param name="IsReachable">The verdict of Akka.Cluster's failure detector.</param>
 /// <param name="Liveness">Our own verdict.</param>
-internal sealed record ClusterPeer(string Address, bool IsUp, bool IsReachable, Liveness Liveness);
+/// <param name="Counts">Whether it has the role whose majority the resolver keeps, if that names one.</param>
+internal sealed record ClusterPeer(string Address, bool IsUp, bool IsReachable, Liveness Liveness, bool Counts = true);
 
 /// <summary>
 /// Decides when autopilot or placement downs a member of Akka.Cluster. While one is unreachable, no other can join or
@@ -29,7 +30,7 @@ internal sealed record ClusterPeer(string Address, bool IsUp, bool IsReachable, 
 /// </summary>
 /// <param name="self">The address of this member.</param>
 /// <param name="hasOtherResolver">
-/// Whether a split-brain resolver chooses the side by another rule, such as a role or a lease. Then it decides alone.
+/// Whether a split-brain resolver chooses the side by another rule, such as a lease. Then it decides alone.
 /// </param>
 internal sealed class DowningRule(string self, bool hasOtherResolver = false)
 {
@@ -53,10 +54,11 @@ internal sealed class DowningRule(string self, bool hasOtherResolver = false)
         if (!cutOff.SetEquals(_cutOff))
             (_cutOff, _changedAt) = (cutOff, now);
         var isStable = now - _changedAt >= StableAfter;
-        var side = members.Where(one => one.Liveness == Liveness.Moved || (one.IsUp && !cutOff.Contains(one.Address)))
+        var counted = members.Where(one => one.Counts).ToList();
+        var side = counted.Where(one => one.Liveness == Liveness.Moved || (one.IsUp && !cutOff.Contains(one.Address)))
             .ToList();
         // A weak member beyond the partition may be a full one there already.
-        var all = members.Count(one => one.IsUp || cutOff.Contains(one.Address));
+        var all = counted.Count(one => one.IsUp || cutOff.Contains(one.Address));
         var certain = side.Count(one => isStable || one.Liveness != Liveness.Unknown);
         if (2 * certain <= all)
             return _quarantinedBy.Count > 0 && 2 * side.Count <= all ? [self] : [];

@@ -114,7 +114,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             Add(node)),
         ProblemCode.AwaitsVoters => (
             "Start the others with empty data folders, or repeat the command and tell it to run alone.", null),
-        ProblemCode.Quarantined => ("If they still run, restart this process. Otherwise start them.", null),
+        ProblemCode.Quarantined => (
+            "If they still run, restart this process, even if a leader returns meanwhile. Otherwise start them.", null),
         ProblemCode.CutOff => ("Check that the nodes can connect to each other in both directions.", null),
         ProblemCode.MemberTooOld => (
             "Start it with the version of the others, and keep its data. Or give it up:", $"remove {node}"),

@@ -47,6 +47,22 @@ public sealed class DowningRuleSpecs
     }
 
     [Fact]
+    public void Only_the_role_of_the_resolver_counts()
+    {
+        _rule.QuarantinedBy("1");
+
+        Assert.Equal(["1"], DecideByRole("rrruuu"));
+        Assert.Equal(["0"], DecideByRole("rddooo"));
+
+        List<string> DecideByRole(string members)
+        {
+            var peers = members.Select((kind, at) => PeerOf(kind, at) with { Counts = at < 3 }).ToList();
+            _rule.Decide(peers, TimeSpan.Zero);
+            return _rule.Decide(peers, DowningRule.StableAfter);
+        }
+    }
+
+    [Fact]
     public void A_quarantine_ends_with_its_member()
     {
         _rule.QuarantinedBy("2");
