@@ -44,7 +44,7 @@ internal interface ITables
     /// </summary>
     int StepsHash { get; }
 
-    /// <summary>The stored bytes of the catalog.</summary>
+    /// <summary>The stored bytes of the catalog; none without a replica.</summary>
     ReadOnlyMemory<byte> Catalog { get; }
 
     /// <summary>Failed indexes and failing fills.</summary>
@@ -81,8 +81,8 @@ internal interface ITables
 /// <summary>The tables of a backup under the running release.</summary>
 /// <param name="Version">The active version.</param>
 /// <param name="Mismatch">Why the release cannot use them, or null.</param>
-/// <param name="Additions">The command that adds what the shards have learned since the backup.</param>
-internal sealed record InspectedTables(int Version, string? Mismatch, ReadOnlyMemory<byte> Additions);
+/// <param name="Copy">Copies the image to a target, with what the shards have learned since the backup.</param>
+internal sealed record InspectedTables(int Version, string? Mismatch, Action<Stream, Stream> Copy);
 
 /// <summary>The rows that an entry has changed, on their way to the readers of a feed.</summary>
 internal interface IChangedRows

@@ -82,6 +82,18 @@ public sealed class Backup : IDisposable
         return release.Inspect(Image, shards);
     }
 
+    /// <summary>Writes the whole image, as an inspection of its tables has prepared it.</summary>
+    internal void CopyTablesTo(Stream target, Machines.InspectedTables tables)
+    {
+        Image.Position = 0;
+        Driver.Applier.SkipHead(Image);
+        var head = new byte[Image.Position];
+        Image.Position = 0;
+        Image.ReadExactly(head);
+        target.Write(head);
+        tables.Copy(Image, target);
+    }
+
     /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>
     internal void CopyImageTo(Stream target)
     {

@@ -69,7 +69,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RaftVersions Versions => TableReports.VersionsOf(_applied);
 
-    public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog.Write();
+    public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog is { Revision: > 0 } own ? own.Write() : default;
 
     public IEnumerable<Symptom> Symptoms =>
         TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
@@ -161,14 +161,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
-    public InspectedTables Inspect(Stream image, IEnumerable<ITables> shards)
-    {
-        Row? first = null;
-        RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
-        var stored = first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default;
-        return RestoredCatalog.Inspect(
-            new(TableCatalog.Read(stored), Schema), [.. shards.Select(shard => TableCatalog.Read(shard.Catalog))]);
-    }
+    public InspectedTables Inspect(Stream image, IEnumerable<ITables> shards) =>
+        RestoredCatalog.Inspect(image, Schema, shards);
 
     public void EmptyLog() => Disk.Rows.EmptyLog();
 

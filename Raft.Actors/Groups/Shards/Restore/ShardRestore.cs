@@ -1,4 +1,3 @@
-using Akka.Event;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -29,31 +28,29 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        return Tables is { } tables && backup.Inspect(tables, AllTables).Mismatch?.TrimEnd('.') is { } why
+        if (Inspect(backup)?.Mismatch?.TrimEnd('.') is { } why)
+            throw new InvalidDataException(
+                $"the running release would misread the backup, so take another one or change the release. {why}");
+        return Tables is not null && AllTables.All(one => one.Catalog.IsEmpty)
+            && shard.Set!.Shards.Exists(one => one.Own.Location is { IsElsewhere: true, IsServed: true })
             ? throw new InvalidDataException(
-                $"the running release would misread the backup, so take another one or change the release. {why}")
+                $"{shard.Settings.Node} has no replica of any shard, so it does not know the properties that were "
+                + "added after the backup. Send the restore to a host with replicas")
             : plan;
     }
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
-    public async Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout)
-    {
-        var inspected = Tables is { } tables ? backup.Inspect(tables, AllTables) : null;
-        var folders = await DriverOf(backup).Run(plan, timeout).ConfigureAwait(false);
-        if (inspected is not null && await RaftGroups.Get(shard.System).Latest(shard.Name)!.Client
-                .Execute(inspected.Additions, timeout).ConfigureAwait(false) is not CommandAnswer.Committed and var no)
-            shard.System.Log.Warning(
-                "Shard {0} is restored, but may lack the properties that were added after its backup. If you deploy "
-                + "them again, keep their types and defaults. {1}", shard.Name, no);
-        return folders;
-    }
+    public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
+        DriverOf(backup, Inspect(backup)).Run(plan, timeout);
 
     private static string? NoteOnTables(int version, int newest) => version < newest
         ? FormattableString.Invariant($"The backup has version {version} of the tables. If a later one was active, ")
             + "activate it again at once: until then, the shard's rows lack its fills, and have the dropped values."
         : null;
 
-    private ShardRestoreDriver DriverOf(Backup backup) => new(
+    private InspectedTables? Inspect(Backup backup) => Tables is { } tables ? backup.Inspect(tables, AllTables) : null;
+
+    private ShardRestoreDriver DriverOf(Backup backup, InspectedTables? tables = null) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,
-        new ShardRestoreEffects(shard, backup));
+        new ShardRestoreEffects(shard, tables is null ? backup.CopyImageTo : to => backup.CopyTablesTo(to, tables)));
 }

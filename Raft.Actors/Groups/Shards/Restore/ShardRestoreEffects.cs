@@ -1,14 +1,13 @@
 using Akka.Event;
 using Raft.Actors.Autopilot;
-using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Offline;
 
 /// <summary>The clock, the network and the disk of a real host that restores a shard.</summary>
 /// <param name="shard">The host's node of the shard from before the restore.</param>
-/// <param name="backup">The backup.</param>
-internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : IShardRestoreEffects
+/// <param name="writeImage">Writes the image of the backup.</param>
+internal sealed class ShardRestoreEffects(RaftGroup shard, Action<Stream> writeImage) : IShardRestoreEffects
 {
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(shard.System);
     private readonly ReplicaRequests _orders = new(shard);
@@ -48,7 +47,7 @@ internal sealed class ShardRestoreEffects(RaftGroup shard, Backup backup) : ISha
 
     public async Task Restore(RestorePlan plan)
     {
-        await OwnDisk.Restore(plan, backup.CopyImageTo).ConfigureAwait(false);
+        await OwnDisk.Restore(plan, writeImage).ConfigureAwait(false);
         var members = plan.Snapshot.Snapshot.Configuration;
         shard.System.Log.Info(
             "Restored shard {0} on {1}, with the members {2}. Its indexes continue from {3}",

@@ -81,14 +81,8 @@ internal sealed class CatalogMerge
             _problems.Add($"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.");
 
         // An old backup may never have had the name. But beside a name that is left over, it is a typing error.
-        foreach (var drop in _newDrops.Where(drop => !_lacking.Contains(drop.Path)))
-        {
-            var similar = _schema.Unrelated.Where(_lacking.Contains).Where(path =>
-                EndsOf(path).Owner == EndsOf(drop.Path).Owner || EndsOf(path).Name == EndsOf(drop.Path).Name);
-            if (_unexplained.Concat(similar).FirstOrDefault() is { } leftOver)
-                _problems.Add($"{drop} names nothing that is stored. This release lacks {leftOver}.");
-        }
-
+        foreach (var drop in _newDrops.Where(drop => _unexplained.Count > 0 && !_lacking.Contains(drop.Path)))
+            _problems.Add($"{drop} names nothing that is stored. This release lacks {_unexplained[0]}.");
         return isKnown && _catalog.Revision > 0
             ? _catalog
             : _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
@@ -266,7 +260,7 @@ internal sealed class CatalogMerge
         return stored;
     }
 
-    public static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
+    private static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
 
     private static bool NeedsDefault(Shape part, string parent) =>
         parent.Length > 0 && part is { IsChoice: false, Default: null };

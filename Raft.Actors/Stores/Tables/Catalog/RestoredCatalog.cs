@@ -1,28 +1,40 @@
+using Raft.Actors.Storage.State;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>
 /// A backup lacks the names that were added after it. Its shard must get their types and first defaults from the other
-/// shards, or a later release could give it different ones.
+/// shards, before any release can declare different ones. So they go into the restored image.
 /// </summary>
 internal static class RestoredCatalog
 {
-    public static InspectedTables Inspect(CatalogBinding backup, IReadOnlyList<TableCatalog> shards)
+    /// <inheritdoc cref="ITables.Inspect"/>
+    public static InspectedTables Inspect(Stream image, TableSchema release, IEnumerable<ITables> shards)
     {
-        // A shard with an earlier version has names that the backup has dropped.
-        var later = shards.Where(shard => shard.Version >= backup.Declared.Version).ToList();
-        var root = later.Select(shard => shard.Root).Aggregate(backup.Declared.Root, Union);
-        return new(
-            backup.Declared.Version, backup.Mismatch ?? EditedDefault(backup, later),
-            TableMessages.Request(TableRequestKind.Declare, (backup.Schema with { Root = root }).Write().Span));
+        Row? first = null;
+        RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
+        var stored = TableCatalog.Read(
+            first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default);
+        var catalog = shards.Select(shard => TableCatalog.Read(shard.Catalog)).Aggregate(stored, WithNamesOf);
+        var binding = new CatalogBinding(catalog, release);
+        return new(binding.Declared.Version, binding.Mismatch, ReferenceEquals(catalog, stored)
+            ? (source, target) => source.CopyTo(target)
+            : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
     }
 
-    /// <summary>The running release declares itself before anything else can be added.</summary>
-    private static string? EditedDefault(CatalogBinding backup, List<TableCatalog> shards) =>
-        (from added in backup.Declared.Defaults.Except(backup.Catalog.Defaults)
-         join first in shards.SelectMany(shard => shard.Defaults) on added.Path equals first.Path into known
-         where known.Any() && !known.Contains(added)
-         select $"It is older than '{added.Path}', so its data would get {added.Json}, although the first default is "
-             + $"{known.First().Json}. Restore it under a release with that default.").FirstOrDefault();
+    private static TableCatalog WithNamesOf(TableCatalog own, TableCatalog shard) =>
+        own.Revision == 0 || shard.Version < own.Version
+            ? own                               // it has no rows yet, or the shard has names that it has dropped
+            : CatalogMerge.Of(own, new(
+                Union(own.Root, shard.Root), [], [], [], own.CompleteVersion,
+                own.Steps.RemoveAll(step => step.Version <= own.CompleteVersion))).Next;
+
+    private static void ReplaceFirst(Stream source, Stream target, Row old, Row next) =>
+        RowImage<TableHead>.Read(source, read => (read with
+        {
+            Head = read.Head with { Rows = read.Head.Rows - old.Sum + next.Sum },
+            Rows = read.Rows.Skip(1).Prepend(next),
+        }).WriteTo(target));
 
     private static Shape Union(Shape own, Shape? other) => other is null || !own.HasTypeOf(other) ? own : own with
     {

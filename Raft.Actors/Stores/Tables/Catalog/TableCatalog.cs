@@ -36,12 +36,6 @@ internal sealed record TableCatalog(
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
 
-    /// <summary>The first default of each stored property that has one, as JSON.</summary>
-    public IEnumerable<(string Path, string Json)> Defaults =>
-        from part in Root.WithPaths()
-        where part.Shape.Default is not null && !CatalogMerge.IsOfQuery(part.Path)
-        select (part.Path, part.Shape.Default!);
-
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
     public static TableCatalog Read(ReadOnlyMemory<byte> bytes)

@@ -68,7 +68,8 @@ internal sealed class Receipts(
             return null;
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
         var problem = !IsRepetitionOf(json, revision) ? "with other values"
-            : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why ? $"but this release cannot read its reply: {why}"
+            : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why
+                ? $"but this release cannot read its reply: {why}"
             : null;
         if (problem is not null)
             throw new CommandFailedException(

@@ -123,14 +123,10 @@ public sealed class PlacedTablesSpecs
         await set.Online(0, "backup", set.Backup);
         await Deploy(19);
         await Deploy(21);
-        string[] restore = ["restore", set.Backup, "--group", "bank-1", "--yes"];
 
-        var refused = await set.Raft(restore);
-        await Deploy(0);
-        await set.Online(0, restore);
+        await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
 
-        Assert.Contains("'parcels.Vat', so its data would get 21, although the first default is 19", refused.Error);
-        await HasFirstVat(set);
+        Assert.Equal(19, await set.Shop[1].GetRequiredService<IRaftClient<Parcels>>().Read(new Weigh("any")));
 
         async Task Deploy(int vat)
         {
@@ -143,16 +139,13 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
-    public async Task A_host_without_the_replica_changes_indexes_and_declares_its_release_again_after_a_restore()
+    public async Task A_host_without_the_replica_changes_indexes_but_leaves_lists_and_restores_to_others()
     {
         var release = new Release();
         await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
         await Write(set, 0);
         await set.Online(0, "backup", set.Backup);
-        release.Vat = 19;
         await set.Start(3);
-        await HasFirstVat(set);
-        release.Vat = 0;
         await set.Settled();
 
         string[] there = ["--group", "bank-1", "--nodes", set.Shop.Root(3), "--token", "admin"];
@@ -160,10 +153,10 @@ public sealed class PlacedTablesSpecs
         await Wait.For(
             "the host names the members", () => CliRun.Run(["tables", "--timeout", "2s", .. there]),
             listed => listed.Error.Contains("whose hosts are"));
-        await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
+        var restore = await CliRun.RunPatiently(["restore", set.Backup, "--yes", .. there]);
 
         Assert.Contains("There is no index", rebuild.Error);
-        await HasFirstVat(set);
+        Assert.Contains("to a host with replicas", restore.Error);
     }
 
     [Fact]
@@ -193,11 +186,7 @@ public sealed class PlacedTablesSpecs
         return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
     }
 
-    private static Task HasFirstVat(PlacedHosts set) => Wait.Until("the catalog has the property", () => TableCatalog
-        .Read(RaftGroups.Get(set.SystemOf(set.HostsOf(0).Min())).Find("bank-1")?.Link.Tables?.Catalog ?? default)
-        .Defaults.Contains(("parcels.Vat", "19")));
-
-    private static Task Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
+    private static Task<RaftDone[]> Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
         depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));
 
     private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
@@ -252,7 +241,7 @@ public sealed class PlacedTablesSpecs
             else if (release.Vat == 19)
                 Declare(weight => new TaxedParcel(weight), _ => 0);
             else if (release.Vat == 21)
-                Declare(weight => new RetaxedParcel(weight), _ => 0);
+                Declare(weight => new RetaxedParcel(weight), parcels => parcels.Seek().Single().Value.Vat);
             else if (release.IsMisnamed)
                 Declare(weight => new MisnamedParcel(weight), _ => 0);
             else

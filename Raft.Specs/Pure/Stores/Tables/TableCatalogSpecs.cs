@@ -65,17 +65,15 @@ public sealed class TableCatalogSpecs : TableBench
         FinishChores();
 
         Refuses(release => Without(release), "was filled in version 2", "[RaftRenamed(\"Note\")]");
-        Refuses(release => Without(release, "items.Note").Drops("items.Ntoe", 3), "names nothing that is stored");
         Deploy(release => Without(release, "items.Note"));
 
         Assert.Equal(TableFit.Fits, Engine.Fit);
 
-        static OpenTables Without(OpenTables release, params string[] unrelated)
+        static void Without(OpenTables release, params string[] unrelated)
         {
             release.Has<int, Bare>();
             release.Follows(2);
             Array.ForEach(unrelated, release.Lacks);
-            return release;
         }
     }
 

@@ -6,7 +6,7 @@ namespace Raft.Specs.Pure.Stores.Tables;
 /// <summary>What a plausible slip declares either works as its author expects, or is refused.</summary>
 public sealed class TableSlipSpecs : TableBench
 {
-    private enum Plan { Default = Basic, Basic = 1 }
+    private enum Plan { Basic, Default = Basic }
 
     private interface IRepeatable
     {

@@ -12,7 +12,6 @@ namespace Raft.Actors.Placement;
 internal sealed class OwnShards(ActorSystem system, PlacedSet set)
 {
     private readonly Dictionary<int, TimeSpan> _declareAt = [];
-    private readonly Dictionary<int, long> _histories = [];
     private readonly RaftGroupsExtension _groups = RaftGroups.Get(system);
     private readonly string[] _names =
         [.. ShardPlace.All(set.Settings.Set, set.Settings.Shards).Select(one => one.Group)];
@@ -80,13 +79,8 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
     /// <summary>A host without a replica of tables learns from their leader whether its release fits.</summary>
     private string? RefusalOf(RaftGroup group, int shard)
     {
-        if (group.Link.Tables is not { } tables
-            || group.Own.Location is not { IsElsewhere: true, IsServed: var isServed, Entry: var entry })
-            return null;
-        // A restore brings back an earlier catalog.
-        if (entry is not null && !_histories.TryAdd(shard, entry.History) && _histories[shard] != entry.History)
-            (_histories[shard], tables.IsDeclared) = (entry.History, false);
-        if (tables.IsDeclared)
+        if (group.Link.Tables is not { IsDeclared: false } tables
+            || group.Own.Location is not { IsElsewhere: true, IsServed: var isServed })
             return null;
         // An activation can end a refusal, so the host keeps asking.
         var (now, pause) = (group.System.Scheduler.MonotonicClock, TimeSpan.FromSeconds(10));
