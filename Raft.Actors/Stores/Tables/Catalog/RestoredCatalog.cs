@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -22,12 +23,22 @@ internal static class RestoredCatalog
             : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
     }
 
-    private static TableCatalog WithNamesOf(TableCatalog own, TableCatalog shard) =>
-        own.Revision == 0 || shard.Version < own.Version
-            ? own                               // it has no rows yet, or the shard has names that it has dropped
-            : CatalogMerge.Of(own, new(
-                Union(own.Root, shard.Root), [], [], [], own.CompleteVersion,
-                own.Steps.RemoveAll(step => step.Version <= own.CompleteVersion))).Next;
+    private static TableCatalog WithNamesOf(TableCatalog own, TableCatalog shard)
+    {
+        if (own.Revision == 0)
+            return own;                         // it has no rows yet
+        if (shard.Version < own.Version)
+            shard = shard.Activate(own.Version, StepsAfter(shard.Version, own));
+        var next = CatalogMerge.Of(own, new(
+            Union(own.Root, shard.Root), [], [], [], own.CompleteVersion, StepsAfter(own.CompleteVersion, own))).Next;
+        // These have passed the checks for slips, although the backup may never have had their names.
+        var drops = StepsAfter(own.Version, shard).Where(step => step.Kind == StepKind.Drop).Select(step => step.Path)
+            .Concat(shard.PendingDrops).Except(next.PendingDrops).ToList();
+        return drops.Count == 0 ? next : next with { PendingDrops = next.PendingDrops.AddRange(drops) };
+    }
+
+    private static ImmutableArray<TableStep> StepsAfter(int version, TableCatalog catalog) =>
+        catalog.Steps.RemoveAll(step => step.Version <= version);
 
     private static void ReplaceFirst(Stream source, Stream target, Row old, Row next) =>
         RowImage<TableHead>.Read(source, read => (read with
