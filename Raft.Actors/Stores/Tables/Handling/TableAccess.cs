@@ -57,6 +57,7 @@ internal sealed class TableAccess(
         if (!table.Row.KnowsAll)
             Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
         tables.Replace(table, name, old, null);
+        UnfilledIn(tables)?.Add(this, name, isNew: false);
         return true;
     }
 

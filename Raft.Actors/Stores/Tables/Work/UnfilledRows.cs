@@ -14,6 +14,7 @@ internal sealed class UnfilledRows(TableRelease release, TableTransaction tables
     /// <summary>The fills that have yet to reach a row that the handler has read.</summary>
     private readonly HashSet<TableFill> _awaited = [];
 
+    /// <summary>The first change of a key tells whether it had a row before the command.</summary>
     public void Add(TableAccess table, Row key, bool isNew) => _rows.TryAdd(key, (table, isNew));
 
     public void Read(TableAccess table, Row key) => _awaited.UnionWith(

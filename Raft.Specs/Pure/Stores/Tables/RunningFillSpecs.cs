@@ -66,6 +66,21 @@ public sealed class RunningFillSpecs : TableBench
     }
 
     [Fact]
+    public void A_row_that_one_command_removes_and_sets_again_is_no_new_row()
+    {
+        Begin(steps: 1, release => release.Fills(_items, row => row.Total, (_, row) => row.Net));
+
+        Do(() =>
+        {
+            _items.Remove(1);
+            _items.Set(1, new(7, Total: null));
+        });
+        FinishChores();
+
+        Assert.Equal(new(7), Read(() => _items[1]));
+    }
+
+    [Fact]
     public void A_timer_whose_row_cannot_be_filled_waits_for_the_end_of_the_fill()
     {
         Begin(steps: 1, release => release.Fills(_items, row => row.Total, (_, row) => 90 / row.Net));
