@@ -19,8 +19,9 @@ internal static class RenamedReply
     private static string? OnlyIn(JsonElement one, JsonElement other) => ((one.ValueKind, other.ValueKind) switch
     {
         (JsonValueKind.Array, JsonValueKind.Array) => one.EnumerateArray().Zip(other.EnumerateArray(), OnlyIn),
-        (JsonValueKind.Object, JsonValueKind.Object) => one.EnumerateObject()
-            .Select(part => other.TryGetProperty(part.Name, out var same) ? OnlyIn(part.Value, same) : part.Name),
+        (JsonValueKind.Object, JsonValueKind.Object) => one.EnumerateObject().Select(part =>
+            !other.TryGetProperty(part.Name, out var same) ? part.Name
+            : OnlyIn(part.Value, same) is { } inner ? $"{part.Name}.{inner}" : null),
         _ => [],
     }).FirstOrDefault(name => name is not null);
 }

@@ -13,7 +13,7 @@ public sealed class EditedReplySpecs : TableBench
 
         Replies(new Nested(new(1)));
 
-        Assert.Contains("it has Vat", Fails(() => Send(new Quote<Nested>("a"))));
+        Assert.Contains("it has Vat, and this release expects Price.Vat", Fails(() => Send(new Quote<Nested>("a"))));
     }
 
     [Fact]
