@@ -48,6 +48,7 @@ internal static class RestoreApi
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
             var plan = await restore.Plan(backup);
+            var note = restore.NoteOn(backup);
             var origin = BackupOrigin.Of(backup.Snapshot);
             var loss = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest);
             warning = loss.Warning is null ? "" : $"{loss.Warning} ";
@@ -62,7 +63,7 @@ internal static class RestoreApi
                 new RestoredShardBody(
                     shard.Name, backup.Index, shard.Settings.Node.Value,
                     [.. plan.Members.Select(one => one.Node.Value)],
-                    done?.ToDictionary(one => one.Key.Value, one => one.Value), restore.NoteOn(backup))
+                    done?.ToDictionary(one => one.Key.Value, one => one.Value), note)
                 {
                     Warning = loss.Warning,
                     History = origin.History,

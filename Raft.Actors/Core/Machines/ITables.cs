@@ -79,10 +79,10 @@ internal interface ITables
 }
 
 /// <summary>The tables of a backup under the running release.</summary>
-/// <param name="Version">The active version.</param>
+/// <param name="Note">What an operator must know or do who restores them, or null.</param>
 /// <param name="Mismatch">Why the release cannot use them, or null.</param>
 /// <param name="Copy">Copies the image to a target, with what the shards have learned since the backup.</param>
-internal sealed record InspectedTables(int Version, string? Mismatch, Action<Stream, Stream> Copy);
+internal sealed record InspectedTables(string? Note, string? Mismatch, Action<Stream, Stream> Copy);
 
 /// <summary>The rows that an entry has changed, on their way to the readers of a feed.</summary>
 internal interface IChangedRows

@@ -17,7 +17,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
     public string? NoteOn(Backup backup) =>
-        Tables is { } tables ? NoteOnTables(backup.Inspect(tables).Version, tables.Versions.Newest)
+        Inspect(backup) is { } tables ? tables.Note
         : ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
@@ -43,12 +43,13 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
         DriverOf(backup, Inspect(backup)).Run(plan, timeout);
 
-    private static string? NoteOnTables(int version, int newest) => version < newest
-        ? FormattableString.Invariant($"The backup has version {version} of the tables. If a later one was active, ")
-            + "activate it again at once: until then, the shard's rows lack its fills, and have the dropped values."
-        : null;
-
-    private InspectedTables? Inspect(Backup backup) => Tables is { } tables ? backup.Inspect(tables, AllTables) : null;
+    /// <summary>The shard's own catalog is the last resort, because it may come from a wrong backup.</summary>
+    private InspectedTables? Inspect(Backup backup)
+    {
+        var others = shard.Set!.Shards.Where(one => one.Name != shard.Name).Select(one => one.Link.Tables)
+            .OfType<ITables>().Where(one => !one.Catalog.IsEmpty).ToList();
+        return Tables is { } tables ? backup.Inspect(tables, others.Count > 0 ? others : AllTables) : null;
+    }
 
     private ShardRestoreDriver DriverOf(Backup backup, InspectedTables? tables = null) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,

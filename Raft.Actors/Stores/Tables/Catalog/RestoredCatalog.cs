@@ -18,7 +18,7 @@ internal static class RestoredCatalog
             first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default);
         var catalog = shards.Select(shard => TableCatalog.Read(shard.Catalog)).Aggregate(stored, WithNamesOf);
         var binding = new CatalogBinding(catalog, release);
-        return new(binding.Declared.Version, binding.Mismatch, ReferenceEquals(catalog, stored)
+        return new(RestoreNote.Of(stored, binding), binding.Mismatch, ReferenceEquals(catalog, stored)
             ? (source, target) => source.CopyTo(target)
             : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
     }

@@ -121,20 +121,34 @@ public sealed class PlacedTablesSpecs
         await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
         await Write(set, 0);
         await set.Online(0, "backup", set.Backup);
-        await Deploy(19);
-        await Deploy(21);
+        await DeployVat(set, release, 19);
+        await DeployVat(set, release, 21);
 
         await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
 
         Assert.Equal(19, await set.Shop[1].GetRequiredService<IRaftClient<Parcels>>().Read(new Weigh("any")));
+    }
 
-        async Task Deploy(int vat)
+    [Fact]
+    public async Task The_restore_of_a_wrong_backup_leaves_no_default_to_the_next_restore()
+    {
+        await using var staging = await Hosts(new() { Vat = 21 }, shards: 2).Found(0, 1, 2);
+        await Write(staging, 0);
+        await staging.Online(0, "backup", staging.Backup);
+        await staging.Stop(0, 1, 2);
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        await set.Online(0, "backup", set.Backup);
+        await DeployVat(set, release, 19);
+        await DeployVat(set, release, 21);
+        var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+
+        foreach (var (backup, vat) in new[] { (staging.Backup, 21), (set.Backup, 19) })
         {
-            await set.Stop(0, 1, 2);
-            release.Vat = vat;
-            await set.Start(0, 1, 2);
-            await Write(set, vat);
+            await set.Online(0, "restore", backup, "--group", "bank-1", "--yes", "--again");
             await set.Settled();
+            Assert.Equal(vat, await client.Read(new Weigh(set.Accounts[0])));
         }
     }
 
@@ -184,6 +198,15 @@ public sealed class PlacedTablesSpecs
         await Write(set, 1);
         await set.Settled();
         return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+    }
+
+    private static async Task DeployVat(PlacedHosts set, Release release, int vat)
+    {
+        await set.Stop(0, 1, 2);
+        release.Vat = vat;
+        await set.Start(0, 1, 2);
+        await Write(set, vat);
+        await set.Settled();
     }
 
     private static Task<RaftDone[]> Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(

@@ -40,6 +40,29 @@ public sealed class RestoredCatalogSpecs : TableBench
         Assert.Equal(new(5), Read(() => items[1]));
     }
 
+    [Fact]
+    public void The_note_names_the_defaults_that_the_rows_get()
+    {
+        DeployWithDrop<Retaxed>();
+
+        Assert.Equal("The rows of the backup get the defaults items.Vat = 19.", NoteOn(_late));
+        Assert.Null(NoteOn(Image()));
+    }
+
+    [Fact]
+    public void The_note_names_a_unique_index_that_the_release_no_longer_declares()
+    {
+        DeployWithDrop<Distinct>();
+        var backup = Image();
+        Assert.Null(NoteOn(backup));
+
+        DeployWithDrop<Taxed>();
+
+        Assert.Contains("does not declare: items:Net:unique.", NoteOn(backup));
+    }
+
+    private string? NoteOn(byte[] backup) => Engine.Inspect(new MemoryStream(backup), [Engine]).Note;
+
     private RaftTable<int, TRow> DeployWithDrop<TRow>()
         where TRow : notnull => Deploy<TRow>((release, _) => release.Drops("items.Note"));
 
@@ -60,4 +83,6 @@ public sealed class RestoredCatalogSpecs : TableBench
     private sealed record Taxed(int Net, int Vat = 19);
 
     private sealed record Retaxed(int Net, int Vat = 21);
+
+    private sealed record Distinct([RaftIndex(Unique = true)] int Net, int Vat = 19);
 }

@@ -1,0 +1,40 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>Tells an operator how the tables of a restored shard will differ from what the release expects.</summary>
+internal static class RestoreNote
+{
+    private const int MaxShown = 10;
+
+    /// <summary>Returns sentences, or null if nothing differs.</summary>
+    /// <param name="backup">The catalog in the backup.</param>
+    /// <param name="restored">The catalog that the shard will have, under the running release.</param>
+    public static string? Of(TableCatalog backup, CatalogBinding restored) =>
+        string.Join(' ', Sentences(backup, restored.Declared, restored.Schema)) is [_, ..] note ? note : null;
+
+    private static IEnumerable<string> Sentences(TableCatalog backup, TableCatalog next, TableSchema release)
+    {
+        if (next.Version < release.Newest)
+            yield return $"The backup has version {next.Version} of the tables. If a later one was active, activate it "
+                + "again at once: until then, the shard's rows lack its fills, and have the dropped values.";
+
+        var defaults = backup.Tables.Select(table => table.Name)
+            .SelectMany(name => NewDefaults(backup.Root.Find(name)!, next.Root.Find(name)!, name)).ToList();
+        if (defaults.Count > 0)
+            yield return $"The rows of the backup get the defaults {Listed(defaults)}.";
+
+        var indexes = backup.Indexes.Where(index => index.IsUnique).Select(index => index.Name)
+            .Except(release.Indexes.Select(index => index.Name)).ToList();
+        if (indexes.Count > 0)
+            yield return $"The backup has unique indexes that this release does not declare: {Listed(indexes)}. If you "
+                + "had dropped one, drop it again with raft tables --drop-index, or it will refuse rows.";
+    }
+
+    private static IEnumerable<string> NewDefaults(Shape old, Shape next, string path) =>
+        next.Parts.SelectMany((part, at) =>
+            next.Kind == ShapeKind.Collection ? NewDefaults(old.Parts[at], part, path)
+            : old.Find(part.Name, part.IsChoice) is { } same ? NewDefaults(same, part, part.PathIn(path))
+            : part.IsChoice ? [] : [$"{part.PathIn(path)} = {part.Default}"]);
+
+    private static string Listed(List<string> all) =>
+        string.Join(", ", all.Take(MaxShown)) + (all.Count > MaxShown ? $" and {all.Count - MaxShown} more" : "");
+}
