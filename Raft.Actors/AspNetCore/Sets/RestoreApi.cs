@@ -48,7 +48,7 @@ internal static class RestoreApi
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
             var plan = await restore.Plan(backup);
-            var note = restore.NoteOn(backup);
+            var note = restore.NoteOn(backup, plan);
             var origin = BackupOrigin.Of(backup.Snapshot);
             var loss = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest);
             warning = loss.Warning is null ? "" : $"{loss.Warning} ";

@@ -16,8 +16,8 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     private IEnumerable<ITables> AllTables => shard.Set!.Shards.Select(one => one.Link.Tables).OfType<ITables>();
 
     /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
-    public string? NoteOn(Backup backup) =>
-        Inspect(backup) is { } tables ? tables.Note
+    public string? NoteOn(Backup backup, ShardRestorePlan plan) =>
+        Inspect(backup, plan) is { } tables ? tables.Note
         : ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
@@ -28,7 +28,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        if (Inspect(backup)?.Mismatch?.TrimEnd('.') is { } why)
+        if (Inspect(backup, plan)?.Mismatch?.TrimEnd('.') is { } why)
             throw new InvalidDataException(
                 $"the running release would misread the backup, so take another one or change the release. {why}");
         return Tables is not null && AllTables.All(one => one.Catalog.IsEmpty)
@@ -41,14 +41,21 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
     public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
-        DriverOf(backup, Inspect(backup)).Run(plan, timeout);
+        DriverOf(backup, Inspect(backup, plan)).Run(plan, timeout);
 
-    /// <summary>The shard's own catalog is the last resort, because it may come from a wrong backup.</summary>
-    private InspectedTables? Inspect(Backup backup)
+    /// <summary>
+    /// If the shard's log continues the backup, its own catalog knows best what the rows have gained. Otherwise that is
+    /// the last resort, because it may come from a wrong backup.
+    /// </summary>
+    private InspectedTables? Inspect(Backup backup, ShardRestorePlan plan)
     {
-        var others = shard.Set!.Shards.Where(one => one.Name != shard.Name).Select(one => one.Link.Tables)
-            .OfType<ITables>().Where(one => !one.Catalog.IsEmpty).ToList();
-        return Tables is { } tables ? backup.Inspect(tables, others.Count > 0 ? others : AllTables) : null;
+        var byOwner = shard.Set!.Shards.Where(one => one.Link.Tables is { Catalog.IsEmpty: false })
+            .ToLookup(one => one.Name == shard.Name, one => one.Link.Tables!);
+        var (own, others) = (byOwner[true], byOwner[false]);
+        var continues = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest).Warning is null;
+        return Tables is { } tables
+            ? backup.Inspect(tables, continues || !others.Any() ? own.Concat(others) : others)
+            : null;
     }
 
     private ShardRestoreDriver DriverOf(Backup backup, InspectedTables? tables = null) => new(

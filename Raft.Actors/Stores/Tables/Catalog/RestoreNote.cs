@@ -3,8 +3,6 @@ namespace Raft.Actors.Machines;
 /// <summary>Tells an operator how the tables of a restored shard will differ from what the release expects.</summary>
 internal static class RestoreNote
 {
-    private const int MaxShown = 10;
-
     /// <summary>Returns sentences, or null if nothing differs.</summary>
     /// <param name="backup">The catalog in the backup.</param>
     /// <param name="restored">The catalog that the shard will have, under the running release.</param>
@@ -22,8 +20,8 @@ internal static class RestoreNote
         if (defaults.Count > 0)
             yield return $"The rows of the backup get the defaults {Listed(defaults)}.";
 
-        var indexes = backup.Indexes.Where(index => index.IsUnique).Select(index => index.Name)
-            .Except(release.Indexes.Select(index => index.Name)).ToList();
+        var indexes = backup.Indexes.Where(index => index.IsUnique && release.Root.Find(index.Table) is not null)
+            .Select(index => index.Name).Except(release.Indexes.Select(index => index.Name)).ToList();
         if (indexes.Count > 0)
             yield return $"The backup has unique indexes that this release does not declare: {Listed(indexes)}. If you "
                 + "had dropped one, drop it again with raft tables --drop-index, or it will refuse rows.";
@@ -35,6 +33,5 @@ internal static class RestoreNote
             : old.Find(part.Name, part.IsChoice) is { } same ? NewDefaults(same, part, part.PathIn(path))
             : part.IsChoice ? [] : [$"{part.PathIn(path)} = {part.Default}"]);
 
-    private static string Listed(List<string> all) =>
-        string.Join(", ", all.Take(MaxShown)) + (all.Count > MaxShown ? $" and {all.Count - MaxShown} more" : "");
+    private static string Listed(List<string> all) => string.Join(", ", all);
 }

@@ -144,11 +144,15 @@ public sealed class PlacedTablesSpecs
         await DeployVat(set, release, 21);
         var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
 
-        foreach (var (backup, vat) in new[] { (staging.Backup, 21), (set.Backup, 19) })
+        Assert.Equal(21, await VatAfterRestore(staging.Backup, shard: 1));
+        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2));
+        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1));
+
+        async Task<int> VatAfterRestore(string backup, int shard)
         {
-            await set.Online(0, "restore", backup, "--group", "bank-1", "--yes", "--again");
+            await set.Online(0, "restore", backup, "--group", $"bank-{shard}", "--yes", "--again");
             await set.Settled();
-            Assert.Equal(vat, await client.Read(new Weigh(set.Accounts[0])));
+            return await client.Read(new Weigh(set.Accounts[shard - 1]));
         }
     }
 
