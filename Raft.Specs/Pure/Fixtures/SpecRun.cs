@@ -31,13 +31,19 @@ internal static class SpecRun
     public const string ByDesign = "By design: ";
 
     /// <summary>Whether this is a run with <c>--all</c> or <c>--ci</c>, in which specs have their full size.</summary>
-    public static bool IsWhole { get; set; } = Environment.GetEnvironmentVariable(Variable) is "1" or CiValue;
+    public static bool IsWhole => !HasMutant && Environment.GetEnvironmentVariable(Variable) is "1" or CiValue;
+
+    /// <summary>Whether the specs look for a mutant. They then have the same size in each kind of run.</summary>
+    public static bool HasMutant { get; set; }
 
     /// <summary>Whether this is a run with <c>--ci</c>.</summary>
     public static bool IsCi { get; } = Environment.GetEnvironmentVariable(Variable) == CiValue;
 
     /// <summary>The size for a spec that is smaller in the quick run.</summary>
     public static T Size<T>(T quick, T all) => IsWhole ? all : quick;
+
+    /// <summary>The same for a spec that needs the larger size to find its mutants.</summary>
+    public static T MutantSize<T>(T quick, T all) => HasMutant ? all : Size(quick, all);
 
     /// <summary>The same for a spec whose full size needs minutes. CI takes the smaller one too.</summary>
     public static T NightlySize<T>(T usual, T all) => IsWhole && !IsCi ? all : usual;

@@ -224,7 +224,7 @@ public sealed class ReplayGuardSpecs
 
     [Fact]
     public void Nodes_that_replay_before_they_start_survive_the_faults_of_the_simulation() =>
-        Assert.All(Enumerable.Range(1, SpecRun.Size(8, 40)), seed => Assert.Null(SimulationRun.Run(
+        Assert.All(Enumerable.Range(1, SpecRun.MutantSize(8, 40)), seed => Assert.Null(SimulationRun.Run(
             SimulationPlan.Draw(seed), watch: cluster =>
             {
                 var usual = cluster.Adjusts ?? (settings => settings);

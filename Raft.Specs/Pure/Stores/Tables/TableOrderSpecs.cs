@@ -126,7 +126,7 @@ public sealed class TableOrderSpecs : TableBench
         where T : notnull
     {
         var (table, map) = Fill(next);
-        for (var round = 0; round < SpecRun.Size(6, 12); round++)
+        for (var round = 0; round < SpecRun.MutantSize(6, 12); round++)
         {
             var (bound, kind) = (next(), round % (KeyOrder.HasEnum(typeof(T)) ? 2 : 6));
             Same(table.Seek, map.Seek(), Narrow);

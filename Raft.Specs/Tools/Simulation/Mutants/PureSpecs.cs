@@ -14,8 +14,7 @@ internal static class PureSpecs
     /// <returns>The first spec that failed, and its message; null if none failed.</returns>
     public static string? FirstFailure(string first)
     {
-        // A mutant is found in each run or in none.
-        SpecRun.IsWhole = false;
+        SpecRun.HasMutant = true;
         var types = typeof(PureSpecs).Assembly.GetTypes();
         var folders = first.Split('/').SkipWhile(folder => folder == "Raft.Actors").ToArray();
         var areas = types.Where(type => type.Name == first).Select(type => type.Namespace)
