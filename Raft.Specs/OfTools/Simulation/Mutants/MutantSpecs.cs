@@ -6,6 +6,11 @@ using Xunit.Abstractions;
 
 namespace Raft.Specs.OfTools.Simulation.Mutants;
 
+/// <summary>
+/// These run alone. They use all processors and gigabytes of the heap, so specs beside them miss their time limits.
+/// </summary>
+[Collection(nameof(MutantSpecs))]
+[CollectionDefinition(nameof(MutantSpecs), DisableParallelization = true)]
 public class MutantSpecs(ITestOutputHelper output)
 {
     /// <summary>More would take CI above its 45 minutes.</summary>
