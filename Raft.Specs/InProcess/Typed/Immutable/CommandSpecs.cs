@@ -151,6 +151,7 @@ public sealed class CommandSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_TypedMachine_moves_to_a_RaftMachine_node_by_node() => RaftSimulation.Upgrade(
         () => new OldBank(), random => new Shop.Mutable.Deposit($"{random.Next(5)}", random.Next(4)),
         () => new NewBank(),

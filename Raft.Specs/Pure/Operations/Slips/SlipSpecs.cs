@@ -12,6 +12,7 @@ public sealed class SlipSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void With_founders_none_no_slip_founds_a_cluster_even_if_all_folders_are_empty()
     {
         var runs = Run(SpecRun.NightlySize(1, 30), byOrder: true);

@@ -25,6 +25,7 @@ public sealed class PlacementSimulationSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Twelve_hosts_settle_and_an_idle_one_sends_only_for_its_replicas_and_to_each_host()
     {
         var shards = SpecRun.NightlySize(16, 256);
@@ -36,6 +37,7 @@ public sealed class PlacementSimulationSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_seed_replays_exactly()
     {
         Assert.Equal(TraceOf(23), TraceOf(23));

@@ -4,6 +4,7 @@ namespace Raft.Specs.Pure.Groups.Shards.Restore;
 public sealed class ShardRestoreSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void At_most_one_history_acknowledges_writes_and_the_data_that_is_set_aside_is_whole()
     {
         List<ShardRestoreRun.Result> runs = [];
