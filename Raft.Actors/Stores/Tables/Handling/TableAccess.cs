@@ -45,7 +45,7 @@ internal sealed class TableAccess(
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
-        UnfilledIn(tables)?.Add(this, name, isNew: old is null);
+        UnfilledIn(tables)?.Add(this, name, old);
     }
 
     public bool Remove(object key)
@@ -57,7 +57,7 @@ internal sealed class TableAccess(
         if (!table.Row.KnowsAll)
             Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
         tables.Replace(table, name, old, null);
-        UnfilledIn(tables)?.Add(this, name, isNew: false);
+        UnfilledIn(tables)?.Add(this, name, old);
         return true;
     }
 

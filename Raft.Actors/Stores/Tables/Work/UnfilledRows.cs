@@ -9,13 +9,13 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class UnfilledRows(TableRelease release, TableTransaction tables)
 {
-    private readonly SortedDictionary<Row, (TableAccess Table, bool IsNew)> _rows = new(Row.Order);
+    private readonly SortedDictionary<Row, (TableAccess Table, Row? Old)> _rows = new(Row.Order);
 
     /// <summary>The fills that have yet to reach a row that the handler has read.</summary>
     private readonly HashSet<TableFill> _awaited = [];
 
-    /// <summary>The first change of a key tells whether it had a row before the command.</summary>
-    public void Add(TableAccess table, Row key, bool isNew) => _rows.TryAdd(key, (table, isNew));
+    /// <summary>The first change of a key has the row from before the command.</summary>
+    public void Add(TableAccess table, Row key, Row? old) => _rows.TryAdd(key, (table, old));
 
     public void Read(TableAccess table, Row key) => _awaited.UnionWith(
         from job in tables.Jobs
@@ -45,20 +45,30 @@ internal sealed class UnfilledRows(TableRelease release, TableTransaction tables
         }
     }
 
-    /// <summary>Only new rows are filled. In an existing one, nothing tells a copy from the caller's choice.</summary>
+    /// <summary>
+    /// Only new rows are filled. In an existing one, nothing tells a copy from the caller's choice. Nor does anything
+    /// tell what a copy of another property should have been. So those commands wait.
+    /// </summary>
     private void Fill(TableFill fill, TableJob? job)
     {
         var allowed = job is { Pass: FillPass.Plain } ? fill with { Overwrites = false } : fill;
         var mayCopy = _awaited.Any(one => one == fill || (one.Table != fill.Table && one.Field == fill.Field));
-        foreach (var (key, (table, isNew)) in _rows)
+        var mayCopyOther = _awaited.Any(one => one.Field != fill.Field && TypeOf(one) == TypeOf(fill));
+        foreach (var (key, (table, old)) in _rows)
         {
-            if (table != fill.Table || job?.Misses(key) == false || !(mayCopy || (isNew && job is not null))
-                || tables.Rows.Find(key) is not { } row || !table.MayFill(tables, row, allowed))
+            var isDue = mayCopy || (old is null && job is not null);
+            if (table != fill.Table || job?.Misses(key) == false || !(isDue || mayCopyOther)
+                || tables.Rows.Find(key) is not { } row || !table.MayFill(tables, row, allowed)
+                || (!isDue && old is not null && Equals(ValueIn(old), ValueIn(row))))
                 continue;
             table.Fill(tables, row, fill);
-            if (!isNew && !StoredJson.AreEqual(JsonOf(row), JsonOf(tables.Rows.Find(key)!)))
-                throw new CommandFailedException($"it may replace {table.Name}.{fill.Column} by an unfilled value");
+            if (!(isDue && old is null) && !StoredJson.AreEqual(JsonOf(row), JsonOf(tables.Rows.Find(key)!)))
+                throw new CommandFailedException($"it may store an unfilled value in {table.Name}.{fill.Column}");
         }
+
+        object? ValueIn(Row row) => fill.Field.GetValue(fill.Table.RowIn(tables, row));
+
+        static Type TypeOf(TableFill fill) => Nullable.GetUnderlyingType(fill.Field.FieldType) ?? fill.Field.FieldType;
 
         static JsonElement JsonOf(Row row) => StoredJson.Parse(TableRow.Of(row).Json);
     }

@@ -66,6 +66,30 @@ public sealed class RunningFillSpecs : TableBench
     }
 
     [Fact]
+    public void A_copy_to_another_record_waits_until_its_source_is_filled()
+    {
+        RaftTable<int, Archived> archive = null!;
+        Begin(steps: 2, release =>
+        {
+            release.Fills(archive = release.Has<int, Archived>("archive"), row => row.Sum, (_, _) => -1);
+            release.Fills(_items, row => row.Total, (_, row) => row.Net);
+        });
+        Load(archive, 2, key => new(key, Sum: key == 1 ? 5 : null));
+
+        Waits(() => Copy(from: 9, to: 9));
+        Waits(() => Copy(from: 9, to: 1));
+        Copy(from: 3, to: 3);
+        Do(() => archive.Set(2, archive[2] with { Net = _items[9].Net }));
+        FinishChores();
+        Copy(from: 9, to: 9);
+
+        Assert.Equal(
+            [new(1, 5), new(9), new(3, 3), new(9, 9)], Read(() => archive.Seek().Select(one => one.Value).ToList()));
+
+        void Copy(int from, int to) => Do(() => archive.Set(to, new(_items[from].Net, _items[from].Total)));
+    }
+
+    [Fact]
     public void A_row_that_one_command_removes_and_sets_again_is_no_new_row()
     {
         Begin(steps: 1, release => release.Fills(_items, row => row.Total, (_, row) => row.Net));
@@ -151,6 +175,8 @@ public sealed class RunningFillSpecs : TableBench
     }
 
     private sealed record Invoice(int Net, int? Total = null);
+
+    private sealed record Archived(int Net, int? Sum = null);
 
     private sealed record Searched([RaftIndex] int Net, int? Total = null);
 }
