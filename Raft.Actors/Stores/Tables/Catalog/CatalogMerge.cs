@@ -13,7 +13,7 @@ internal sealed class CatalogMerge
     private readonly TableCatalog _catalog;
     private readonly TableSchema _schema;
     private readonly List<string> _problems = [], _unexplained = [], _added = [];
-    private readonly HashSet<string> _keys, _indexed, _lacking = [];
+    private readonly HashSet<string> _keys, _indexed, _lacking = [], _movable = [];
     private readonly List<TableStep> _drops, _newDrops;
 
     private CatalogMerge(TableCatalog catalog, TableSchema schema)
@@ -133,10 +133,11 @@ internal sealed class CatalogMerge
                 + "the property without [RaftIndex], and drop the index with raft tables --drop-index.");
     }
 
-    /// <summary>A lacking name may have moved, or be inherited and dropped in only one subclass.</summary>
+    /// <summary>A lacking name may have moved under any name, or be inherited and dropped in one subclass.</summary>
     private void CheckLeftOver(string path)
     {
-        if (_added.Find(other => EndsOf(other) == EndsOf(path)) is { } moved)
+        if (_added.Where(other => _movable.Contains(path) && EndsOf(other).Owner == EndsOf(path).Owner)
+                .MaxBy(other => EndsOf(other) == EndsOf(path)) is { } moved)
             _problems.Add(
                 $"'{path}' is stored, and this release lacks it and adds '{moved}'. Values do not move: keep both, and "
                 + $"fill the new one. If the two are unrelated, write Unrelated(\"{path}\") in the constructor.");
@@ -217,6 +218,8 @@ internal sealed class CatalogMerge
         if (drop is null && !_schema.Unrelated.Contains(path) && !IsOfQuery(path))
         {
             _unexplained.Add(path);
+            if (!part.IsChoice)
+                _movable.Add(path);
             if (added.Where(one => parent.Length > 0 || TableSchema.GroupOf(one) == TableSchema.GroupOf(part))
                     .Where(one => one.IsChoice == part.IsChoice).MaxBy(one => one.HasTypeOf(part)) is { } other)
                 return Refuse(

@@ -119,6 +119,17 @@ public sealed class TableEditSpecs : TableBench
     public void A_property_that_moves_into_a_nested_record_is_noticed() =>
         Refuses<Outer, Inner>("'items.Vat' is stored, and this release lacks it and adds 'items.Line.Vat'", _ => { });
 
+    [Fact]
+    public void A_property_that_moves_and_gets_another_name_is_noticed()
+    {
+        Refuses<Outer, Moved>("'items.Vat' is stored, and this release lacks it and adds 'items.Line.Amount", _ => { });
+
+        Deploy<Moved>((release, _) => release.Lacks("items.Vat"));
+        Assert.Null(Engine.Mismatch);
+        Deploy<Outer>();
+        Assert.Null(Engine.Mismatch);
+    }
+
     [Theory]
     [InlineData("items.Vat")]
     [InlineData("items.NeverStored")]
@@ -283,6 +294,8 @@ public sealed class TableEditSpecs : TableBench
 
     [RaftIndex(nameof(Tenant), nameof(Net), Unique = true)]
     private sealed record Tenanted(int Net, string Tenant = "main");
+
+    private sealed record Moved(Widened Line);
 
     private sealed record Inner(Taxed Line);
 
