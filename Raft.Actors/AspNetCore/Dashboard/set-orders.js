@@ -35,6 +35,7 @@ export class SetOrders {
       field("Number of a shard", "shard", { ...REQUIRED, type: "number", min: 1, max: this.shards }),
       field("Backup of the shard or of the set", "file", { ...REQUIRED, type: "file" }),
       field("Hosts that are gone for good, with commas", "without"),
+      field("Name of the shard with the right defaults, if tables disagree", "defaultsFrom"),
       field("Also if it was restored since that backup", "again", { type: "checkbox" }),
       submit("Dry run", { name: "dryRun", value: "true" }), submit("Restore this shard", { class: "danger" })));
     const backup = el("button", { type: "button", onclick: () => this.#run(() => this.#backup()) }, "Download a backup");
@@ -103,18 +104,19 @@ export class SetOrders {
       : `Move all replicas of ${this.name} away from ${node}?`);
   }
 
-  async #restore({ shard, file, without, again, dryRun }) {
+  async #restore({ shard, file, without, defaultsFrom, again, dryRun }) {
     const group = `${this.name}-${Number(shard)}`;
     const gone = without.split(",").map((name) => name.trim()).filter(Boolean).join(",");
     const send = (isDry) => read(
-      `groups/${encodeURIComponent(group)}/v1/restore?${new URLSearchParams({ again: Boolean(again), dryRun: isDry, ...gone && { without: gone } })}`,
+      `groups/${encodeURIComponent(group)}/v1/restore?${new URLSearchParams({ again: Boolean(again), dryRun: isDry, ...gone && { without: gone }, ...defaultsFrom && { defaultsFrom } })}`,
       { method: "POST", body: file });
     if (!dryRun)
       this.orders.querySelector("[name=again]").checked = false;
     const plan = await send(true);
     if (!plan.members)
       return plan;
-    const facts = `History: ${plan.history ?? "unknown"}\nTaken: ${plan.taken ?? "unknown"}\nDiscarded entries: ${plan.discardedEntries ?? "unknown"}`;
+    const facts = `History: ${plan.history ?? "unknown"}\nTaken: ${plan.taken ?? "unknown"}\nDiscarded entries: ${plan.discardedEntries ?? "unknown"}`
+      + (plan.note ? `\n${plan.note}` : "");
     if (dryRun) {
       const text = `Nothing was changed. A restore of ${group} would involve ${plan.members.join(", ")}.\n${facts}`;
       return plan.warning ? { detail: `${plan.warning}\n${text}` } : { summary: text };

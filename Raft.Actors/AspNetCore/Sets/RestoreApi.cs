@@ -21,7 +21,7 @@ internal static class RestoreApi
 
     public static async Task Serve(GroupSite site, HttpContext context)
     {
-        if (await Slow.Timeout(context, "dryRun", "again", "without") is not { } timeout)
+        if (await Slow.Timeout(context, "dryRun", "again", "without", "defaultsFrom") is not { } timeout)
             return;
         var (shard, target) = (site.Group, RequestReader.Target(context));
         var (without, again) = (target["without"]?.Split(',') ?? [], target["again"] == "true");
@@ -34,7 +34,10 @@ internal static class RestoreApi
         else if (shard is { Placed: null, Link.Members: { Members.IsEmpty: false } known } && !known.IsVoter(site.Self))
             await SetsApi.NoReplica(context, $"{shard.Name} with a vote");
         else
-            await Restore(shard, context, new(shard, [.. without.Select(name => new NodeId(name))], again), timeout);
+            await Restore(shard, context, Asked(), timeout);
+
+        ShardRestore Asked() =>
+            new(shard, [.. without.Select(name => new NodeId(name))], again) { DefaultsFrom = target["defaultsFrom"] };
     }
 
     private static bool IsFlag(string? value) => value is null or "true" or "false";
@@ -48,7 +51,7 @@ internal static class RestoreApi
             await using var file = await Receive(shard, context);
             using var backup = Open(file, shard.Name);
             var plan = await restore.Plan(backup);
-            var note = restore.NoteOn(backup, plan);
+            var note = restore.NoteOn(backup);
             var origin = BackupOrigin.Of(backup.Snapshot);
             var loss = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest);
             warning = loss.Warning is null ? "" : $"{loss.Warning} ";

@@ -51,8 +51,8 @@ internal interface ITables
     IEnumerable<Symptom> Symptoms { get; }
 
     /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>
-    /// <exception cref="InvalidDataException">It is no image of tables.</exception>
-    InspectedTables Inspect(Stream image, IEnumerable<ITables> shards);
+    /// <exception cref="InvalidDataException">It is no image of tables, or the shards disagree.</exception>
+    InspectedTables Inspect(Stream image, IReadOnlyList<ShardCatalog> shards);
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     void EmptyLog();
@@ -77,6 +77,9 @@ internal interface ITables
     /// <exception cref="FormatException">The key or the token is not one of that table.</exception>
     RowsPage? Browse(RowsRequest asked);
 }
+
+/// <summary>The name of a shard, and its <see cref="ITables.Catalog"/>.</summary>
+internal sealed record ShardCatalog(string Shard, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>The tables of a backup under the running release.</summary>
 /// <param name="Note">What an operator must know or do who restores them, or null.</param>

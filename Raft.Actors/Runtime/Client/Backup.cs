@@ -75,7 +75,7 @@ public sealed class Backup : IDisposable
     }
 
     /// <inheritdoc cref="Machines.ITables.Inspect"/>
-    internal Machines.InspectedTables Inspect(Machines.ITables release, params IEnumerable<Machines.ITables> shards)
+    internal Machines.InspectedTables Inspect(Machines.ITables release, params Machines.ShardCatalog[] shards)
     {
         Image.Position = 0;
         Driver.Applier.SkipHead(Image);

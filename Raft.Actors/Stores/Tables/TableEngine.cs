@@ -161,7 +161,7 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
-    public InspectedTables Inspect(Stream image, IEnumerable<ITables> shards) =>
+    public InspectedTables Inspect(Stream image, IReadOnlyList<ShardCatalog> shards) =>
         RestoredCatalog.Inspect(image, Schema, shards);
 
     public void EmptyLog() => Disk.Rows.EmptyLog();

@@ -32,6 +32,12 @@ internal sealed class OnlineRestore
         Description = "With --nodes: also if the shard has been restored or recovered since the backup was taken",
     };
 
+    private readonly Option<string?> _defaultsFrom = new("--defaults-from")
+    {
+        Description = "With --nodes: the shard whose tables have the right defaults, if the shards disagree",
+        HelpName = "SHARD",
+    };
+
     private readonly Option<string> _timeout = new("--timeout")
     {
         Description = "With --nodes: time limit for the whole restore",
@@ -44,7 +50,7 @@ internal sealed class OnlineRestore
 
     public void AddTo(Verb verb)
     {
-        foreach (var option in new Option[] { _nodes, _without, _again, _timeout, _yes })
+        foreach (var option in new Option[] { _nodes, _without, _again, _defaultsFrom, _timeout, _yes })
             verb.Add(option);
         _access.AddTo(verb);
     }
@@ -95,6 +101,7 @@ internal sealed class OnlineRestore
         {
             var path = $"/groups/{group}/v1/restore?dryRun={(onlyChecks ? "true" : "false")}"
                 + (line.GetValue(_again) ? "&again=true" : "")
+                + (line.GetValue(_defaultsFrom) is { } right ? $"&defaultsFrom={Uri.EscapeDataString(right)}" : "")
                 + (line.GetValue(_without) is { } gone ? $"&without={Uri.EscapeDataString(gone)}" : "");
             HttpAnswer last = null!;
             foreach (var root in roots)
@@ -133,8 +140,6 @@ internal sealed class OnlineRestore
             Verb.WriteError(line, "nothing was changed (--dry-run)");
         foreach (var (node, folder) in done.SetAside ?? new Dictionary<string, string>())
             Verb.WriteError(line, $"the former data of {node} is in {folder}. Delete it when you no longer need it");
-        if (done.Note is { } note)
-            Verb.WriteError(line, note);
         return ExitCode.Done;
     }
 
@@ -154,6 +159,8 @@ internal sealed class OnlineRestore
             error,
             $"the restore stops {plan.Name} on all its members, takes it back to index {plan.Index}, and discards "
             + $"{discarded}. The timers and effects that were pending in the backup run again"));
+        if (plan.Note is { } note)
+            Verb.WriteError(line, note);
     }
 
     /// <summary>A backup as the body of a request. It can be sent again.</summary>

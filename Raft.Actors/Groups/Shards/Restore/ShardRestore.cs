@@ -10,14 +10,15 @@ namespace Raft.Actors.Offline;
 /// <param name="again">Whether to go on although the shard has been restored since the backup was taken.</param>
 internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> without, bool again)
 {
-    /// <summary>The level of a log says nothing about the version of tables. Only their catalog has it.</summary>
-    private ITables? Tables => AllTables.FirstOrDefault();
+    /// <summary>What <see cref="Plan"/> has made of the backup's tables, or null if the shard has none.</summary>
+    private InspectedTables? _tables;
 
-    private IEnumerable<ITables> AllTables => shard.Set!.Shards.Select(one => one.Link.Tables).OfType<ITables>();
+    /// <summary>The only shard whose first defaults count, or null if all must agree.</summary>
+    public string? DefaultsFrom { get; init; }
 
-    /// <summary>What the operator must do after the restore of a backup, as a sentence; or null.</summary>
-    public string? NoteOn(Backup backup, ShardRestorePlan plan) =>
-        Inspect(backup, plan) is { } tables ? tables.Note
+    /// <summary>What the operator must know or do after the planned restore, as sentences; or null.</summary>
+    public string? NoteOn(Backup backup) =>
+        _tables is not null ? _tables.Note
         : ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
@@ -28,34 +29,36 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        if (Inspect(backup, plan)?.Mismatch?.TrimEnd('.') is { } why)
-            throw new InvalidDataException(
-                $"the running release would misread the backup, so take another one or change the release. {why}");
-        return Tables is not null && AllTables.All(one => one.Catalog.IsEmpty)
-            && shard.Set!.Shards.Exists(one => one.Own.Location is { IsElsewhere: true, IsServed: true })
-            ? throw new InvalidDataException(
-                $"{shard.Settings.Node} has no replica of any shard, so it does not know the properties that were "
-                + "added after the backup. Send the restore to a host with replicas")
-            : plan;
+        _tables = Inspect(backup);
+        return plan;
     }
 
     /// <inheritdoc cref="ShardRestoreDriver.Run"/>
     public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
-        DriverOf(backup, Inspect(backup, plan)).Run(plan, timeout);
+        DriverOf(backup, _tables).Run(plan, timeout);
 
-    /// <summary>
-    /// If the shard's log continues the backup, its own catalog knows best what the rows have gained. Otherwise that is
-    /// the last resort, because it may come from a wrong backup.
-    /// </summary>
-    private InspectedTables? Inspect(Backup backup, ShardRestorePlan plan)
+    /// <summary>The level of a log says nothing about the version of tables. Only their catalog has it.</summary>
+    private InspectedTables? Inspect(Backup backup)
     {
-        var byOwner = shard.Set!.Shards.Where(one => one.Link.Tables is { Catalog.IsEmpty: false })
-            .ToLookup(one => one.Name == shard.Name, one => one.Link.Tables!);
-        var (own, others) = (byOwner[true], byOwner[false]);
-        var continues = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest).Warning is null;
-        return Tables is { } tables
-            ? backup.Inspect(tables, continues || !others.Any() ? own.Concat(others) : others)
-            : null;
+        var all = shard.Set!.Shards;
+        var catalogs = all.Where(one => DefaultsFrom is null || one.Name == DefaultsFrom)
+            .Select(one => new ShardCatalog(one.Name, one.Link.Tables?.Catalog ?? default))
+            .Where(one => !one.Bytes.IsEmpty).ToArray();
+        if (DefaultsFrom is not null && catalogs.Length == 0)
+            throw new InvalidDataException(
+                $"{shard.Settings.Node} has no replica with tables of {DefaultsFrom}. Name another shard in "
+                + "--defaults-from, or send the restore to a host of that one");
+        if (all.Select(one => one.Link.Tables).OfType<ITables>().FirstOrDefault() is not { } release)
+            return null;
+        var tables = backup.Inspect(release, catalogs);
+        if (tables.Mismatch?.TrimEnd('.') is { } why)
+            throw new InvalidDataException(
+                $"the running release would misread the backup, so take another one or change the release. {why}");
+        return catalogs.Length == 0 && all.Exists(one => one.Own.Location is { IsElsewhere: true, IsServed: true })
+            ? throw new InvalidDataException(
+                $"{shard.Settings.Node} has no replica of any shard, so it does not know the properties that were "
+                + "added after the backup. Send the restore to a host with replicas")
+            : tables;
     }
 
     private ShardRestoreDriver DriverOf(Backup backup, InspectedTables? tables = null) => new(

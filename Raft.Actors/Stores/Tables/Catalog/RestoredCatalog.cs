@@ -10,13 +10,15 @@ namespace Raft.Actors.Machines;
 internal static class RestoredCatalog
 {
     /// <inheritdoc cref="ITables.Inspect"/>
-    public static InspectedTables Inspect(Stream image, TableSchema release, IEnumerable<ITables> shards)
+    public static InspectedTables Inspect(Stream image, TableSchema release, IReadOnlyList<ShardCatalog> shards)
     {
         Row? first = null;
         RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
         var stored = TableCatalog.Read(
             first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default);
-        var catalog = shards.Select(shard => TableCatalog.Read(shard.Catalog)).Aggregate(stored, WithNamesOf);
+        CatalogAgreement.Check(shards.Select(shard =>
+            (shard.Shard, new CatalogBinding(WithNamesOf(stored, TableCatalog.Read(shard.Bytes)), release))));
+        var catalog = shards.Select(shard => TableCatalog.Read(shard.Bytes)).Aggregate(stored, WithNamesOf);
         var binding = new CatalogBinding(catalog, release);
         return new(RestoreNote.Of(stored, binding), binding.Mismatch, ReferenceEquals(catalog, stored)
             ? (source, target) => source.CopyTo(target)

@@ -145,12 +145,17 @@ public sealed class PlacedTablesSpecs
         var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
 
         Assert.Equal(21, await VatAfterRestore(staging.Backup, shard: 1));
+        Assert.Contains("bank-2: parcels.Vat = 19", (await Restore(2, set.Backup, 2)).Error);
+        Assert.Contains("tables of bank-9", (await Restore(2, set.Backup, 2, "--defaults-from", "bank-9")).Error);
+        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1, "--defaults-from", "bank-2"));
         Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2));
-        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1));
 
-        async Task<int> VatAfterRestore(string backup, int shard)
+        Task<CliRun> Restore(int code, string backup, int shard, params string[] more) =>
+            set.Online(code, ["restore", backup, "--group", $"bank-{shard}", "--yes", "--again", .. more]);
+
+        async Task<int> VatAfterRestore(string backup, int shard, params string[] more)
         {
-            await set.Online(0, "restore", backup, "--group", $"bank-{shard}", "--yes", "--again");
+            await Restore(0, backup, shard, more);
             await set.Settled();
             return await client.Read(new Weigh(set.Accounts[shard - 1]));
         }

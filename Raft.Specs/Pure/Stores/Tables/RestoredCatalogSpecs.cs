@@ -61,7 +61,40 @@ public sealed class RestoredCatalogSpecs : TableBench
         Assert.Contains("does not declare: items:Net:unique.", NoteOn(backup));
     }
 
-    private string? NoteOn(byte[] backup) => Engine.Inspect(new MemoryStream(backup), [Engine]).Note;
+    [Fact]
+    public void Shards_that_disagree_on_a_default_refuse_a_backup_that_lacks_it()
+    {
+        var (right, recent) = (CatalogOf("s-3"), Image());
+        DeployWithDrop<Retaxed>();
+        Start(_late);
+
+        var refusal = Assert.Throws<InvalidDataException>(
+            () => Inspect(_late, CatalogOf("s-1"), CatalogOf("s-2"), right));
+
+        Assert.Contains("(s-1, s-2: items.Vat = 21; s-3: items.Vat = 19)", refusal.Message);
+        Assert.Null(Inspect(recent, CatalogOf("s-1"), right).Note);
+    }
+
+    [Fact]
+    public void A_shard_that_has_missed_a_release_disagrees_only_if_the_default_was_edited_since()
+    {
+        var right = CatalogOf("s-2");
+        DeployWithDrop<Plain>();
+        Start(_late);
+        var behind = CatalogOf("s-1");
+
+        DeployWithDrop<Taxed>();
+        Assert.Contains("items.Vat = 19", Inspect(_late, behind, right).Note);
+        DeployWithDrop<Retaxed>();
+        Assert.Throws<InvalidDataException>(() => Inspect(_late, behind, right));
+    }
+
+    private ShardCatalog CatalogOf(string shard) => new(shard, Engine.Catalog);
+
+    private InspectedTables Inspect(byte[] backup, params ShardCatalog[] shards) =>
+        Engine.Inspect(new MemoryStream(backup), shards);
+
+    private string? NoteOn(byte[] backup) => Inspect(backup, CatalogOf("s-1")).Note;
 
     private RaftTable<int, TRow> DeployWithDrop<TRow>()
         where TRow : notnull => Deploy<TRow>((release, _) => release.Drops("items.Note"));
@@ -69,10 +102,15 @@ public sealed class RestoredCatalogSpecs : TableBench
     private void Restore(byte[] backup)
     {
         using var image = new MemoryStream();
-        var inspected = Engine.Inspect(new MemoryStream(backup), [Engine]);
+        var inspected = Inspect(backup, CatalogOf("s-1"));
         Assert.Null(inspected.Mismatch);
         inspected.Copy(new MemoryStream(backup), image);
-        ((IStateMachine)Machine).Restore(new MemoryStream(image.ToArray()));
+        Start(image.ToArray());
+    }
+
+    private void Start(byte[] image)
+    {
+        ((IStateMachine)Machine).Restore(new MemoryStream(image));
         Commit(Engine.Declaration);
     }
 

@@ -8,7 +8,7 @@ internal static class TableMutants
 {
     private const string Simulated = nameof(TableSimulationSpecs), Commands = nameof(TableSpecs);
     private const string Releases = nameof(TableReleaseSpecs), Catalog = nameof(TableCatalogSpecs);
-    private const string Indexes = nameof(TableIndexSpecs), Once = nameof(ReceiptSpecs);
+    private const string Indexes = nameof(TableIndexSpecs), Once = nameof(ReceiptSpecs), Edits = nameof(TableEditSpecs);
 
     public static readonly IReadOnlyList<Mutant> All =
     [
@@ -42,6 +42,12 @@ internal static class TableMutants
             "_schema.Newest < active", "_schema.Newest < 0") { Spec = Catalog },
         new("tables: a fill misses a row that moves behind it", nameof(UnfilledRows),
             "job?.Misses(key)", "job?.EndsBefore(key)") { Spec = Catalog },
+        new("tables: an unfilled value is copied to another record", nameof(UnfilledRows),
+            "!(isDue || mayCopyOther)", "!isDue") { Spec = nameof(RunningFillSpecs) },
+        new("tables: a property moves unnoticed under another name", nameof(CatalogMerge),
+            "EndsOf(other).Owner == EndsOf(path).Owner", "EndsOf(other) == EndsOf(path)") { Spec = Edits },
+        new("tables: a restore guesses which shard has the right default", nameof(CatalogAgreement),
+            "sides.Count < 2", "sides.Count < 3") { Spec = nameof(RestoredCatalogSpecs) },
         new("tables: a half-built index answers", nameof(TableAccess),
             "is not { } build", "is not { IsStuck: true } build") { Spec = Indexes },
         new("tables: an index misses the writes during its build", nameof(IndexEntries),
