@@ -40,6 +40,7 @@ public sealed class LifecycleSpecs : IDisposable
 
     [Theory]
     [MemberData(nameof(Ways))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_request_before_the_start_works_and_disposal_stops_the_node(Way way)
     {
         using (var first = Build(way))

@@ -22,6 +22,7 @@ public sealed class CertificateSpecs : IDisposable
     [OpenSslTheory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_strict_client_trusts_each_node_for_its_own_address_only(bool byHand)
     {
         var (authority, certificate, key) = await Make(byHand);

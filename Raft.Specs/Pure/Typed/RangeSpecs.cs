@@ -49,6 +49,7 @@ public sealed class RangeSpecs
 
     [Theory]
     [MemberData(nameof(SeedsAndSizes))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_ranges_of_a_set_of_tuples_are_those_of_a_sorted_list(int seed, int keys)
     {
         var random = new Random(seed);

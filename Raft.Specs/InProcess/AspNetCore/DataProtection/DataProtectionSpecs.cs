@@ -16,6 +16,7 @@ namespace Raft.Specs.InProcess.AspNetCore.DataProtection;
 public sealed class DataProtectionSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Keys_and_revocations_reach_each_node_and_outlast_a_restart_without_a_majority()
     {
         await using var shop = Shop(2);

@@ -10,6 +10,7 @@ namespace Raft.Specs.InProcess.Groups.Backups;
 public sealed class HostedBackupSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_journal_goes_to_the_target_of_its_host_also_after_an_upload_has_hung()
     {
         var bucket = new Bucket { Hangs = true };

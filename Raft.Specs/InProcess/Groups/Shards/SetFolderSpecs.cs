@@ -11,6 +11,7 @@ public sealed class SetFolderSpecs
     [Theory]
     [InlineData(false, "the data of the single group bank")]
     [InlineData(true, "the data of the shards of bank")]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_group_and_shards_of_one_name_do_not_replace_each_other_but_run_together(
         bool wasSet, string veto)
     {

@@ -228,6 +228,7 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_node_may_need_longer_for_a_backup_than_the_time_limit()
     {
         HoldsUpTo(7);

@@ -32,6 +32,7 @@ public sealed class HttpLimitSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_body_that_is_too_large_is_413_with_the_reason()
     {
         await using var server = await With(new HttpLimits());

@@ -17,6 +17,7 @@ public sealed class BadInputSpecs : ServiceFixture
     private static readonly string[] Slow = ["Observe", "Authenticate", "UserAdd", "UserChangePassword", "MemberAdd"];
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task No_method_fails_for_any_numbers_in_its_fields()
     {
         var random = new Random(1);

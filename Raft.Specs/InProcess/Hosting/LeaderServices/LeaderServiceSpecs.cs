@@ -115,6 +115,7 @@ public sealed class LeaderServiceSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_host_runs_it_in_a_scope_for_each_shard_also_after_a_restart_and_ends_it_before_the_nodes()
     {
         var ended = new ConcurrentQueue<string>();

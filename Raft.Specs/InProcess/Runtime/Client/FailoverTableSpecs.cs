@@ -65,6 +65,7 @@ public sealed class FailoverTableSpecs : IDisposable
 
     [Theory]
     [MemberData(nameof(WaysAndFaults))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Each_write_is_applied_once_and_succeeds_while_a_majority_is_in_reach(Way way, Fault fault, bool leads)
     {
         _cluster = new(node => Start(way, node), hocon: way == Way.Journal ? RaftPersistence.Hocon : "");

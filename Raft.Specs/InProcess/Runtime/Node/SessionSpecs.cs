@@ -13,6 +13,7 @@ public sealed class SessionSpecs : NodeSpecs
     /// The leader crashes at different times: before it has the command, during the replication, and after the answer.
     /// </summary>
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_command_is_applied_once_if_its_leader_crashes_at_any_time()
     {
         var wasInLogTwice = false;

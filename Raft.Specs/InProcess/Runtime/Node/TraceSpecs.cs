@@ -74,6 +74,7 @@ public sealed class TraceSpecs : NodeSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Lost_messages_do_not_end_the_tracing_of_replication()
     {
         using var traces = new TraceListener(RaftTracing.SourceName);

@@ -63,6 +63,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     }
 
     [CertificateFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Messages_that_wait_are_sent_before_the_connection_closes()
     {
         var end = await Start("send-buffer-size = 32KiB, receive-buffer-size = 32KiB");
@@ -153,6 +154,7 @@ public sealed class PeerTransportSpecs : IAsyncLifetime, IDisposable
     }
 
     [CertificateFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Above_the_limit_of_silent_connections_the_oldest_is_closed()
     {
         var (closed, speaks) = (0, new TaskCompletionSource());

@@ -9,6 +9,7 @@ namespace Raft.Specs.InProcess.Stores.Tables;
 public sealed class TableTestKitSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_simulation_accepts_random_handlers_and_checks_an_invariant()
     {
         RaftSimulation.Run(Machine, Command, random => new Show(random.Next(9)), new AtMost(9), seeds: 3);

@@ -129,6 +129,7 @@ public sealed class ActivationSpecs
     [InlineData(10, true)]      // while the followers convert
     [InlineData(10, false)]
     [InlineData(20, true)]      // while the snapshots are written
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_crash_at_any_step_is_safe(double seconds, bool isOfTheLeader)
     {
         using var billing = BeforeActivation();

@@ -11,6 +11,7 @@ public sealed class AllowedChangeSpecs
     [Theory]
     [InlineData("")]
     [InlineData(Stops)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_release_with_all_of_them_is_rolled_out_and_back(string hocon) =>
         RollOutAndBack(() => new Before(), () => new After(), new Before.Order(2, Before.Size.Large), hocon);
 

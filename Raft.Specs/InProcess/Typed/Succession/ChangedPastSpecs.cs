@@ -14,6 +14,7 @@ public sealed class ChangedPastSpecs
 
     [Theory]
     [MemberData(nameof(Deployments))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Nodes_that_are_upgraded_together_report_it_and_go_on(int nodes, bool isReplyEqual, bool isKilled)
     {
         using var rollout = Sold(nodes, isReplyEqual, isKilled, "");
@@ -63,6 +64,7 @@ public sealed class ChangedPastSpecs
     [InlineData("addition", true)]
     [InlineData("successor", false)]
     [InlineData("successor", true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_node_with_nothing_to_replay_differs_from_the_older_release_and_can_go_back(
         string release, bool isReplyEqual)
     {

@@ -29,6 +29,7 @@ public sealed class BootstrapRequestSpecs
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void After_a_crash_at_any_step_the_printed_commands_finish_the_founding(bool hasAutopilot)
     {
         int[][] victims = [[0, 1, 2], [0], [], [2], [0, 1]];

@@ -49,6 +49,7 @@ public sealed class SetSlipSpecs
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void No_slip_in_the_restore_of_a_set_looks_like_success(string slip)
     {
         foreach (var seed in Enumerable.Range(0, SpecRun.Size(2, SpecRun.NightlySize(6, 40))))

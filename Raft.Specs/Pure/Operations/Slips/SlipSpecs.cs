@@ -4,6 +4,7 @@ namespace Raft.Specs.Pure.Operations.Slips;
 public sealed class SlipSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void No_slip_in_a_runbook_looks_like_success()
     {
         var runs = Run(SpecRun.NightlySize(1, 30));
@@ -22,6 +23,7 @@ public sealed class SlipSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_restore_survives_its_slips_after_any_past()
     {
         // What these slips do depends on earlier restores and on timing, so they get more seeds.

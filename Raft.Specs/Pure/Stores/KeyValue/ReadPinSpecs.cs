@@ -15,6 +15,7 @@ public sealed class ReadPinSpecs
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Random_reads_have_their_first_revision_with_a_compaction_after_each_page(int seed, bool onDisk)
     {
         var (random, pages) = (new Random(seed), 0);

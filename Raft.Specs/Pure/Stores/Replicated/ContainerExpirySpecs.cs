@@ -116,6 +116,7 @@ public sealed class ContainerExpirySpecs
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_snapshot_brings_the_times_back(int seed)
     {
         var random = new Random(seed);

@@ -4,6 +4,7 @@ namespace Raft.Specs.Pure.Groups.Shards.Placement;
 public sealed class PlacementSimulationSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_placed_set_keeps_its_writes_and_one_history_of_each_shard_and_comes_to_rest()
     {
         HashSet<string> events = [];
