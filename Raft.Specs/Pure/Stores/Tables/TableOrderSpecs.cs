@@ -13,6 +13,7 @@ public sealed class TableOrderSpecs : TableBench
     private enum Colour { Red, [JsonStringEnumMemberName("azure")] Blue, Green, GreenIsh }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Numbers()
     {
         Compare(Integer<byte>);
