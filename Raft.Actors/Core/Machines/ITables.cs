@@ -23,6 +23,9 @@ internal interface ITables
     /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
     string? Mismatch { get; }
 
+    /// <summary>What a compatible release would change in an older backup, with the remedy; or null.</summary>
+    string? Warning { get; }
+
     /// <summary>The command that adds what this release declares to the catalog.</summary>
     ReadOnlyMemory<byte> Declaration { get; }
 

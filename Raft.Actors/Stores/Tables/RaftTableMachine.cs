@@ -68,6 +68,15 @@ public abstract class RaftTableMachine : RaftMachine, IObjectMachine, IDurableSt
     protected void Unrelated(string path) => _release.AddUnrelated(path);
 
     /// <summary>
+    /// States the default with which a property was added, after you have edited that default. The rows of a backup
+    /// from before the property then get this value. A node warns at its start if the line is missing or wrong.
+    /// </summary>
+    /// <param name="path">Such as <c>orders.VatPercent</c> or <c>command:place.VatPercent</c>.</param>
+    /// <param name="value">The first default, in the property's type.</param>
+    protected void FirstDefault<T>(string path, T value) =>
+        _release.AddFirstDefault(path, _release.DescribeValue(value, typeof(T), path));
+
+    /// <summary>
     /// Erases a table or a property that this release no longer declares, when you activate a version. Until then the
     /// values stay, and you can roll back. Afterwards, earlier releases are refused.
     /// </summary>

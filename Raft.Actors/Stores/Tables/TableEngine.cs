@@ -57,6 +57,8 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public string? Mismatch => _applied.Binding.Mismatch;
 
+    public string? Warning => _applied.Binding.Warning;
+
     public ReadOnlyMemory<byte> Declaration { get; }
 
     public bool IsDeclared { get; set; }

@@ -108,6 +108,8 @@ internal sealed class TableWatch(
             return null;
         if (tables.Mismatch is { } why)
             return HandOver(why);
+        if (tables.Warning is { } warning && _warned != warning)
+            observer.Warns(_warned = warning, null);
         if (tables.Fit == TableFit.Undeclared)
             Declare();
         else if (node.ActingLeader is { } leader && node.Now >= _choreAt

@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// A shard that has had a wrong backup, or was founded anew, can have other first defaults than the rest of its set.
+/// A shard that has had a wrong backup, or was founded anew, can have other names and first defaults than the rest.
 /// Nothing stored tells which are right, so a restore that depends on the choice leaves it to the operator.
 /// </summary>
 internal static class CatalogAgreement
@@ -19,16 +19,16 @@ internal static class CatalogAgreement
         var differences = sides.Take(MaxShown).Select(side => $"{Listed([.. side])}: "
             + Listed([.. side.Key.Where(fact => !sides.TrueForAll(other => other.Key.Contains(fact)))]));
         throw new InvalidDataException(
-            $"the shards disagree on the defaults that were added after the backup ({string.Join("; ", differences)}). "
-            + "One may have had a wrong backup. Name a shard with the right ones in --defaults-from");
+            $"the shards disagree on what was added after the backup ({string.Join("; ", differences)}). "
+            + "One may have had a wrong backup. Name a shard that is right in --defaults-from");
     }
 
-    private static HashSet<string> FactsOf(CatalogBinding restored) => DefaultsIn(restored.Declared.Root, "")
+    private static HashSet<string> FactsOf(CatalogBinding restored) => restored.Declared.Root.WithPaths()
+        .Select(one => TextOf(one.Path, one.Shape))
         .Concat(restored.Mismatch is null ? [] : ["a conflict with the release"]).ToHashSet();
 
-    private static IEnumerable<string> DefaultsIn(Shape shape, string path) => shape.Parts
-        .SelectMany(part => DefaultsIn(part, part.PathIn(path)))
-        .Concat(shape.Default is { } json ? [$"{path} = {json}"] : []);
+    private static string TextOf(string path, Shape part) => path
+        + (part.Default is { } json ? $" = {json}" : "") + (part.Kind == ShapeKind.Atom ? $" as {part}" : "");
 
     private static string Listed(List<string> all) => all.Count == 0
         ? "none of these"

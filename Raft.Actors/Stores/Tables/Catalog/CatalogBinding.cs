@@ -48,6 +48,7 @@ internal sealed class CatalogBinding
         (Declared, Mismatch) = CatalogMerge.Of(catalog, schema);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
+        Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
         foreach (var table in catalog.Tables)
         {
             var stored = catalog.Root.Find(table.Name)!;
@@ -77,6 +78,9 @@ internal sealed class CatalogBinding
     public TableFit Fit { get; }
 
     public string? Mismatch { get; }
+
+    /// <inheritdoc cref="ITables.Warning"/>
+    public string? Warning { get; }
 
     public BoundTable this[string table] => _tables[table];
 

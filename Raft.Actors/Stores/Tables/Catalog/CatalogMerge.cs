@@ -64,7 +64,7 @@ internal sealed class CatalogMerge
 
     private TableCatalog Run()
     {
-        var root = Merge(_catalog.Root, _schema.Root, "", isKey: false);
+        var root = Merge(_catalog.Root, _schema.DeclaredRoot, "", isKey: false);
         var added =
             _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
         foreach (var index in added.Where(index => index.IsUnique))
@@ -139,8 +139,8 @@ internal sealed class CatalogMerge
         if (_added.Where(other => _movable.Contains(path) && EndsOf(other).Owner == EndsOf(path).Owner)
                 .MaxBy(other => EndsOf(other) == EndsOf(path)) is { } moved)
             _problems.Add(
-                $"'{path}' is stored, and this release lacks it and adds '{moved}'. Values do not move: keep both, and "
-                + $"fill the new one. If the two are unrelated, write Unrelated(\"{path}\") in the constructor.");
+                $"'{path}' is stored, and this release lacks it and adds '{moved}'. If the two are unrelated, write "
+                + $"Unrelated(\"{path}\") in the constructor. To move its values, keep both and fill the new one.");
         else if (_newDrops.Find(step => EndsOf(step.Path) == EndsOf(path)) is { } drop)
             _problems.Add(
                 $"'{path}' would keep its values after {drop}. Write {drop with { Path = path }}, or "

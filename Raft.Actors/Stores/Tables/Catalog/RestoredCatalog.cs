@@ -16,13 +16,20 @@ internal static class RestoredCatalog
         RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
         var stored = TableCatalog.Read(
             first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default);
-        CatalogAgreement.Check(shards.Select(shard =>
-            (shard.Shard, new CatalogBinding(WithNamesOf(stored, TableCatalog.Read(shard.Bytes)), release))));
-        var catalog = shards.Select(shard => TableCatalog.Read(shard.Bytes)).Aggregate(stored, WithNamesOf);
+        CatalogAgreement.Check(
+            shards.Select(shard => (shard.Shard, new CatalogBinding(WithNamesOf(stored, Read(shard)), release))));
+        var catalog = shards.Select(Read).Aggregate(stored, WithNamesOf);
         var binding = new CatalogBinding(catalog, release);
         return new(RestoreNote.Of(stored, binding), binding.Mismatch, ReferenceEquals(catalog, stored)
             ? (source, target) => source.CopyTo(target)
             : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
+
+        // What the release states holds even if all shards have had a wrong backup.
+        TableCatalog Read(ShardCatalog shard)
+        {
+            var read = TableCatalog.Read(shard.Bytes);
+            return read with { Root = release.FirstDefaults.AppliedTo(read.Root) };
+        }
     }
 
     private static TableCatalog WithNamesOf(TableCatalog own, TableCatalog shard)

@@ -60,6 +60,12 @@ internal sealed record TableSchema(
 {
     private const byte Format = 1;
 
+    /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
+    public FirstDefaults FirstDefaults { get; init; } = FirstDefaults.None;
+
+    /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>
+    public Shape DeclaredRoot => FirstDefaults.AppliedTo(Root);
+
     public int Newest => Steps.IsEmpty ? Oldest : Steps[^1].Version;
 
     public static string NameOf(MessageKind kind, string name) =>
@@ -80,7 +86,7 @@ internal sealed record TableSchema(
         return from.Complete && schema.IsSound() ? schema : null;
     }
 
-    public ReadOnlyMemory<byte> Write() => Root.WriteTo(new CompactWriter().Byte(Format))
+    public ReadOnlyMemory<byte> Write() => DeclaredRoot.WriteTo(new CompactWriter().Byte(Format))
         .List(Indexes, (to, index) => index.WriteTo(to)).Texts(OnceKeys).Texts(Unrelated).Number(Oldest)
         .List(Steps, (to, step) => step.WriteTo(to)).Written;
 

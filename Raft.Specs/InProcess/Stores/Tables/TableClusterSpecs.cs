@@ -33,6 +33,19 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void A_node_with_an_edited_default_serves_and_warns_once_of_older_backups()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana"));
+        users.Deploy(Indexed, _ward.Follower);
+
+        users.Deploy(() => Release(email => new Promoted(email)), _ward.Follower);
+
+        Assert.Equal("Promoted { Email = ana, Rank = 5 }", users.Read(new Show(1), _ward.Follower));
+        Assert.Single(Cluster.Log, line => line.Contains("FirstDefault(\"users.Rank\", 5)", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_reply_may_have_an_unknown_property_but_a_renamed_one_never_becomes_a_default()
     {
         var users = new UserTables(_ward, nodes: 1, first: () => new OpenTables(
@@ -253,6 +266,8 @@ public sealed class TableClusterSpecs : IDisposable
             _ward.Follower.Group().Link.Tables!.Mismatch!,
             Assert.Throws<RaftCatalogException>(() => RaftCatalog.Verify(file, First)).Message);
     }
+
+    private sealed record Promoted(string Email, int Rank = 6);
 
     private sealed record Price(int Net, int Fee = 0);
 

@@ -71,7 +71,7 @@ public sealed class RestoredCatalogSpecs : TableBench
         var refusal = Assert.Throws<InvalidDataException>(
             () => Inspect(_late, CatalogOf("s-1"), CatalogOf("s-2"), right));
 
-        Assert.Contains("(s-1, s-2: items.Vat = 21; s-3: items.Vat = 19)", refusal.Message);
+        Assert.Contains("(s-1, s-2: items.Vat = 21 as Int32; s-3: items.Vat = 19 as Int32)", refusal.Message);
         Assert.Null(Inspect(recent, CatalogOf("s-1"), right).Note);
     }
 
@@ -87,6 +87,22 @@ public sealed class RestoredCatalogSpecs : TableBench
         Assert.Contains("items.Vat = 19", Inspect(_late, behind, right).Note);
         DeployWithDrop<Retaxed>();
         Assert.Throws<InvalidDataException>(() => Inspect(_late, behind, right));
+    }
+
+    [Fact]
+    public void A_table_that_only_one_shard_has_does_not_spread()
+    {
+        var right = CatalogOf("s-2");
+        Deploy<Taxed>((release, _) =>
+        {
+            release.Follows(2);
+            release.Has<int, Plain>("coupons");
+        });
+        DeployWithDrop<Taxed>();
+
+        var refusal = Assert.Throws<InvalidDataException>(() => Inspect(_late, CatalogOf("s-1"), right));
+
+        Assert.Contains("coupons.Net as Int32; s-2: none of these", refusal.Message);
     }
 
     private ShardCatalog CatalogOf(string shard) => new(shard, Engine.Catalog);

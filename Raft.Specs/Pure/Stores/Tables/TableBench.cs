@@ -52,6 +52,8 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Lacks(string path) => Unrelated(path);
 
+    public void Began<T>(string path, T value) => FirstDefault(path, value);
+
     public void Drops(string path, int version = 2) => Drop(version, path);
 
     public void DropsWith<T>(string path, T meanwhile) => Drop(2, path, meanwhile);

@@ -48,6 +48,8 @@ internal static class TableMutants
             "EndsOf(other).Owner == EndsOf(path).Owner", "EndsOf(other) == EndsOf(path)") { Spec = Edits },
         new("tables: a restore guesses which shard has the right default", nameof(CatalogAgreement),
             "sides.Count < 2", "sides.Count < 3") { Spec = nameof(RestoredCatalogSpecs) },
+        new("tables: an old backup gets an edited default", nameof(TableSchema),
+            "FirstDefaults.AppliedTo(Root)", "Root") { Spec = nameof(FirstDefaultSpecs) },
         new("tables: a half-built index answers", nameof(TableAccess),
             "is not { } build", "is not { IsStuck: true } build") { Spec = Indexes },
         new("tables: an index misses the writes during its build", nameof(IndexEntries),
