@@ -35,7 +35,7 @@ export class SetOrders {
       field("Number of a shard", "shard", { ...REQUIRED, type: "number", min: 1, max: this.shards }),
       field("Backup of the shard or of the set", "file", { ...REQUIRED, type: "file" }),
       field("Hosts that are gone for good, with commas", "without"),
-      field("Name of the shard with the right defaults, if tables disagree", "defaultsFrom"),
+      field("If defaults disagree: the name of the right shard, or release", "defaultsFrom"),
       field("Also if it was restored since that backup", "again", { type: "checkbox" }),
       submit("Dry run", { name: "dryRun", value: "true" }), submit("Restore this shard", { class: "danger" })));
     const backup = el("button", { type: "button", onclick: () => this.#run(() => this.#backup()) }, "Download a backup");

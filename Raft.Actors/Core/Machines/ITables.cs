@@ -53,6 +53,10 @@ internal interface ITables
     /// <summary>Failed indexes and failing fills.</summary>
     IEnumerable<Symptom> Symptoms { get; }
 
+    /// <summary>Names the defaults that this release is about to assume for restored data, or returns null.</summary>
+    /// <param name="firstPosition">The position at which the last restore has begun the log, or 0.</param>
+    string? WarningForRestored(long firstPosition);
+
     /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>
     /// <exception cref="InvalidDataException">It is no image of tables, or the shards disagree.</exception>
     InspectedTables Inspect(Stream image, IReadOnlyList<ShardCatalog> shards);
@@ -82,7 +86,11 @@ internal interface ITables
 }
 
 /// <summary>The name of a shard, and its <see cref="ITables.Catalog"/>.</summary>
-internal sealed record ShardCatalog(string Shard, ReadOnlyMemory<byte> Bytes);
+internal sealed record ShardCatalog(string Shard, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>It adds nothing to a backup, which then gets only what the running release declares.</summary>
+    public static readonly ShardCatalog Release = new("release", default);
+}
 
 /// <summary>The tables of a backup under the running release.</summary>
 /// <param name="Note">What an operator must know or do who restores them, or null.</param>

@@ -163,6 +163,10 @@ internal sealed class TableEngine : IRehearsal, ITables, IHashedState
 
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
+    public string? WarningForRestored(long firstPosition) => _applied.Position < firstPosition
+        ? Schema.FirstDefaults.WarningForRestored(_applied.Binding.Catalog.Root, _applied.Binding.Declared.Root)
+        : null;
+
     public InspectedTables Inspect(Stream image, IReadOnlyList<ShardCatalog> shards) =>
         RestoredCatalog.Inspect(image, Schema, shards);
 

@@ -34,7 +34,7 @@ internal sealed class OnlineRestore
 
     private readonly Option<string?> _defaultsFrom = new("--defaults-from")
     {
-        Description = "With --nodes: the shard whose tables have the right defaults, if the shards disagree",
+        Description = "With --nodes: the shard whose tables have the right defaults, or 'release', if they disagree",
         HelpName = "SHARD",
     };
 

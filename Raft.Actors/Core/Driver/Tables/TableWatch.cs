@@ -12,7 +12,7 @@ namespace Raft.Actors.Driver;
 /// <param name="node">The node.</param>
 /// <param name="tables">Its state machine.</param>
 /// <param name="images">Knows its free disk space.</param>
-/// <param name="observer">Gets the warning about an incompatible release.</param>
+/// <param name="observer">Gets the warnings about the release.</param>
 /// <param name="submit">Handles a request like that of a client.</param>
 internal sealed class TableWatch(
     INodeState node, ITables tables, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
@@ -25,6 +25,7 @@ internal sealed class TableWatch(
     private long _reportsTerm;
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue, _transferAt = TimeSpan.MinValue;
     private string? _warned;
+    private bool _hasCheckedRestore;
 
     /// <summary>
     /// What each message tells the peers: the <see cref="ITables.StepsHash"/> once this node has applied the catalog
@@ -104,6 +105,8 @@ internal sealed class TableWatch(
     public StartTransfer? TurnEnded()
     {
         Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
+        if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
+            WarnIfRestored();
         if (!HasCatalog)
             return null;
         if (tables.Mismatch is { } why)
@@ -139,6 +142,15 @@ internal sealed class TableWatch(
         .. node.Ledger.Configuration.Members.Keys.Where(member => ReportOf(member) != tables.StepsHash),
         .. Replica.Levels.HostsBehind(new(node.Applier.MachineLevel, 0)),
     ];
+
+    /// <summary>A restored node that has yet to begin its history has no entries to replay.</summary>
+    private void WarnIfRestored()
+    {
+        _hasCheckedRestore = HasCatalog || node.Ledger is { History: null, Bootstrap.StartIndex: > 0 };
+        var start = node.Ledger.Configuration.Base;
+        if (_hasCheckedRestore && tables.WarningForRestored(Math.Max(start.Position, start.Jump)) is { } warning)
+            observer.Warns(warning, null);
+    }
 
     private void Declare()
     {

@@ -11,6 +11,9 @@ namespace Raft.Actors.Offline;
 /// <param name="Warning">Why this may be the wrong backup, as sentences; or null.</param>
 internal sealed record RestoreLoss(long Entries, string? Warning)
 {
+    /// <summary>Whether the shard's log is not known to continue the backup.</summary>
+    public bool IsInDoubt => Warning is not null;
+
     /// <summary>Compares a backup with the shard.</summary>
     /// <param name="shard">The shard's name.</param>
     /// <param name="backup">The backup's record.</param>

@@ -13,7 +13,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     /// <summary>What <see cref="Plan"/> has made of the backup's tables, or null if the shard has none.</summary>
     private InspectedTables? _tables;
 
-    /// <summary>The only shard whose first defaults count, or null if all must agree.</summary>
+    /// <summary>The shard or the <see cref="ShardCatalog.Release"/> whose defaults count, or null for all.</summary>
     public string? DefaultsFrom { get; init; }
 
     /// <summary>What the operator must know or do after the planned restore, as sentences; or null.</summary>
@@ -29,7 +29,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public async Task<ShardRestorePlan> Plan(Backup backup)
     {
         var plan = await DriverOf(backup).Plan().ConfigureAwait(false);
-        _tables = Inspect(backup);
+        _tables = Inspect(backup, isInDoubt: RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest).IsInDoubt);
         return plan;
     }
 
@@ -37,13 +37,17 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     public Task<Dictionary<NodeId, string>> Run(Backup backup, ShardRestorePlan plan, TimeSpan timeout) =>
         DriverOf(backup, _tables).Run(plan, timeout);
 
-    /// <summary>The level of a log says nothing about the version of tables. Only their catalog has it.</summary>
-    private InspectedTables? Inspect(Backup backup)
+    /// <summary>
+    /// If the shard's history is in doubt, all shards may have had the same wrong backup, so the release must agree.
+    /// </summary>
+    private InspectedTables? Inspect(Backup backup, bool isInDoubt)
     {
         var all = shard.Set!.Shards;
         var catalogs = all.Where(one => DefaultsFrom is null || one.Name == DefaultsFrom)
             .Select(one => new ShardCatalog(one.Name, one.Link.Tables?.Catalog ?? default))
             .Where(one => !one.Bytes.IsEmpty).ToArray();
+        if (DefaultsFrom == ShardCatalog.Release.Shard || (DefaultsFrom is null && isInDoubt && catalogs.Length > 0))
+            catalogs = [.. catalogs, ShardCatalog.Release];
         if (DefaultsFrom is not null && catalogs.Length == 0)
             throw new InvalidDataException(
                 $"{shard.Settings.Node} has no replica with tables of {DefaultsFrom}. Name another shard in "

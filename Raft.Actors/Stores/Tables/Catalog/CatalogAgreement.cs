@@ -19,8 +19,8 @@ internal static class CatalogAgreement
         var differences = sides.Take(MaxShown).Select(side => $"{Listed([.. side])}: "
             + Listed([.. side.Key.Where(fact => !sides.TrueForAll(other => other.Key.Contains(fact)))]));
         throw new InvalidDataException(
-            $"the shards disagree on what was added after the backup ({string.Join("; ", differences)}). "
-            + "One may have had a wrong backup. Name a shard that is right in --defaults-from");
+            $"it is unclear what was added to the tables after the backup ({string.Join("; ", differences)}). A shard "
+            + "may have had a wrong backup, and the release an edited default. Name the right one in --defaults-from");
     }
 
     private static HashSet<string> FactsOf(CatalogBinding restored) => restored.Declared.Root.WithPaths()

@@ -15,10 +15,9 @@ internal static class RestoreNote
             yield return $"The backup has version {next.Version} of the tables. If a later one was active, activate it "
                 + "again at once: until then, the shard's rows lack its fills, and have the dropped values.";
 
-        var defaults = backup.Tables.Select(table => table.Name)
-            .SelectMany(name => NewDefaults(backup.Root.Find(name)!, next.Root.Find(name)!, name)).ToList();
+        var defaults = FirstDefaults.NewIn(backup.Root, next.Root).Select(one => $"{one.Path} = {one.Json}").ToList();
         if (defaults.Count > 0)
-            yield return $"The rows of the backup get the defaults {Listed(defaults)}.";
+            yield return $"The data of the backup gets the defaults {Listed(defaults)}.";
 
         var indexes = backup.Indexes.Where(index => index.IsUnique && release.Root.Find(index.Table) is not null)
             .Select(index => index.Name).Except(release.Indexes.Select(index => index.Name)).ToList();
@@ -26,12 +25,6 @@ internal static class RestoreNote
             yield return $"The backup has unique indexes that this release does not declare: {Listed(indexes)}. If you "
                 + "had dropped one, drop it again with raft tables --drop-index, or it will refuse rows.";
     }
-
-    private static IEnumerable<string> NewDefaults(Shape old, Shape next, string path) =>
-        next.Parts.SelectMany((part, at) =>
-            next.Kind == ShapeKind.Collection ? NewDefaults(old.Parts[at], part, path)
-            : old.Find(part.Name, part.IsChoice) is { } same ? NewDefaults(same, part, part.PathIn(path))
-            : part.IsChoice ? [] : [$"{part.PathIn(path)} = {part.Default}"]);
 
     private static string Listed(List<string> all) => string.Join(", ", all);
 }

@@ -24,12 +24,7 @@ internal static class RestoredCatalog
             ? (source, target) => source.CopyTo(target)
             : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
 
-        // What the release states holds even if all shards have had a wrong backup.
-        TableCatalog Read(ShardCatalog shard)
-        {
-            var read = TableCatalog.Read(shard.Bytes);
-            return read with { Root = release.FirstDefaults.AppliedTo(read.Root) };
-        }
+        static TableCatalog Read(ShardCatalog shard) => TableCatalog.Read(shard.Bytes);
     }
 
     private static TableCatalog WithNamesOf(TableCatalog own, TableCatalog shard)

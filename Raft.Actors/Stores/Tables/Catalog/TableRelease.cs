@@ -27,7 +27,7 @@ internal sealed class TableRelease(MachineCore core)
     private readonly List<TableIndex> _indexes = [];
     private readonly List<string> _unrelated = [];
     private readonly List<TableStep> _steps = [];
-    private FirstDefaults _firstDefaults = FirstDefaults.None;
+    private readonly Dictionary<string, object?> _firstDefaults = [];
 
     public MachineCore Core => core;
 
@@ -79,12 +79,11 @@ internal sealed class TableRelease(MachineCore core)
         _unrelated.Add(path);
     }
 
-    public void AddFirstDefault(string path, Shape value)
+    public void AddFirstDefault(string path, object? value)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         core.Handlers.CheckIsOpen();
-        Require(!_firstDefaults.Values.ContainsKey(path), $"The constructor has FirstDefault(\"{path}\") twice");
-        _firstDefaults = new(_firstDefaults.Values.Add(path, value));
+        Require(_firstDefaults.TryAdd(path, value), $"The constructor has FirstDefault(\"{path}\") twice");
     }
 
     public void AddStep(TableStep step)
@@ -136,14 +135,12 @@ internal sealed class TableRelease(MachineCore core)
                 !paths.Contains(step.Path),
                 $"{step} names what this release still declares. Remove that. To use the name again, activate the drop "
                 + $"first, and then replace its line with Succeeds({step.Version})");
-        if (_firstDefaults.ProblemWith(root) is { } problem)
-            throw new InvalidOperationException(problem);
         return new(
             root, [.. _indexes],
             [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
             [.. _unrelated], oldest, [.. _steps.OrderBy(step => step.Version)])
         {
-            FirstDefaults = _firstDefaults,
+            FirstDefaults = FirstDefaults.Of(_firstDefaults, root, Format),
         };
     }
 

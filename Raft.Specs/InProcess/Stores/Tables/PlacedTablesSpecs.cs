@@ -149,6 +149,8 @@ public sealed class PlacedTablesSpecs
         Assert.Contains("tables of bank-9", (await Restore(2, set.Backup, 2, "--defaults-from", "bank-9")).Error);
         Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1, "--defaults-from", "bank-2"));
         Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2));
+        Assert.Contains("release: parcels.Vat = 21", (await Restore(2, set.Backup, 2)).Error);
+        Assert.Equal(21, await VatAfterRestore(set.Backup, shard: 2, "--defaults-from", "release"));
 
         Task<CliRun> Restore(int code, string backup, int shard, params string[] more) =>
             set.Online(code, ["restore", backup, "--group", $"bank-{shard}", "--yes", "--again", .. more]);

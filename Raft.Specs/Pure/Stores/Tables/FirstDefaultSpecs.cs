@@ -33,7 +33,7 @@ public sealed class FirstDefaultSpecs : TableBench
         Assert.Contains("write FirstDefault(\"items.Vat\", 19) and FirstDefault(\"items.Note\", null)", Engine.Warning);
 
         var items = DeployWith(vat: 18);
-        Assert.Contains("write FirstDefault(\"items.Vat\", 19) in", Engine.Warning);
+        Assert.Contains("first default 18 for items.Vat, but the stored one is 19", Engine.Warning);
         Assert.Equal(19, Read(() => items[1].Vat));
 
         DeployWith(vat: 19);
@@ -41,13 +41,40 @@ public sealed class FirstDefaultSpecs : TableBench
     }
 
     [Fact]
-    public void A_stated_default_holds_although_all_shards_have_another()
+    public void A_wrong_line_does_not_override_the_shards()
     {
-        Deploy<Retaxed>();
-        Restore();
-        DeployWith(vat: 19);
+        DeployWith(vat: 18);
 
         Assert.Contains("Vat = 19", Engine.Inspect(new MemoryStream(_backup), [new("s-1", Engine.Catalog)]).Note);
+        Assert.Contains("Vat = 18", Engine.Inspect(new MemoryStream(_backup), [ShardCatalog.Release]).Note);
+    }
+
+    [Fact]
+    public void Restored_data_is_warned_of_each_default_that_no_line_states()
+    {
+        Deploy<Retaxed>((release, _) => release.Began("items.Note", null));
+
+        ((IStateMachine)Machine).Restore(new MemoryStream(_backup));
+
+        Assert.Contains("gets the defaults items.Vat = 21. If", Engine.WarningForRestored(firstPosition: 1000));
+        Assert.Null(Engine.WarningForRestored(firstPosition: 0));
+    }
+
+    [Theory]
+    [InlineData("Monday")]
+    [InlineData(DayOfWeek.Monday)]
+    public void A_value_can_be_written_as_the_warning_shows_it(object day)
+    {
+        var items = Deploy<Priced>((release, _) =>
+        {
+            release.Began("items.Fee", 19.5);
+            release.Began("items.Day", day);
+            release.Began("items.Size", null);
+        });
+
+        Restore();
+
+        Assert.Equal(new(5, 19.5m, DayOfWeek.Monday, null), Read(() => items[1]));
     }
 
     [Fact]
@@ -56,9 +83,9 @@ public sealed class FirstDefaultSpecs : TableBench
         Assert.Contains("names no stored property", Refusal("items.Tax", 19));
         Assert.Contains("names no stored property", Refusal("items", 19));
         Assert.Contains("of the type Int32", Refusal("items.Vat", 19.5));
-        Assert.Contains("of the type Int32", Refusal<int?>("items.Vat", null));
+        Assert.Contains("of the type Int32", Refusal("items.Vat", null));
 
-        static string Refusal<T>(string path, T value) => Assert.Throws<InvalidOperationException>(() =>
+        static string Refusal(string path, object? value) => Assert.Throws<InvalidOperationException>(() =>
         {
             using var machine = new OpenTables(release =>
             {
@@ -72,7 +99,7 @@ public sealed class FirstDefaultSpecs : TableBench
     private RaftTable<int, Retaxed> DeployWith(int vat) => Deploy<Retaxed>((release, _) =>
     {
         release.Began("items.Vat", vat);
-        release.Began<string?>("items.Note", null);
+        release.Began("items.Note", null);
     });
 
     private void Restore()
@@ -82,6 +109,8 @@ public sealed class FirstDefaultSpecs : TableBench
     }
 
     private sealed record Plain(int Net = 0);
+
+    private sealed record Priced(int Net = 0, decimal Fee = 1, DayOfWeek Day = DayOfWeek.Friday, long? Size = 3);
 
     private sealed record Taxed(int Net = 0, int Vat = 19, string? Note = null);
 

@@ -45,7 +45,7 @@ public sealed class RestoredCatalogSpecs : TableBench
     {
         DeployWithDrop<Retaxed>();
 
-        Assert.Equal("The rows of the backup get the defaults items.Vat = 19.", NoteOn(_late));
+        Assert.Equal("The data of the backup gets the defaults items.Vat = 19.", NoteOn(_late));
         Assert.Null(NoteOn(Image()));
     }
 

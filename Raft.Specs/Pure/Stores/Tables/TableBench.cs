@@ -52,7 +52,7 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Lacks(string path) => Unrelated(path);
 
-    public void Began<T>(string path, T value) => FirstDefault(path, value);
+    public void Began(string path, object? value) => FirstDefault(path, value);
 
     public void Drops(string path, int version = 2) => Drop(version, path);
 
