@@ -72,7 +72,7 @@ public abstract class RaftTableMachine : RaftMachine, IObjectMachine, IDurableSt
     /// from before the property then get this value. A node warns at its start if the line is missing or wrong.
     /// </summary>
     /// <param name="path">Such as <c>orders.VatPercent</c> or <c>command:place.VatPercent</c>.</param>
-    /// <param name="value">The first default, in the property's type or as the warning shows it.</param>
+    /// <param name="value">The first default, which is converted to the property's type.</param>
     protected void FirstDefault(string path, object? value) => _release.AddFirstDefault(path, value);
 
     /// <summary>

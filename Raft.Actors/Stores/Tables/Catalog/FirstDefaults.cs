@@ -48,7 +48,8 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
                 "This release has edited the default of an added property. Stored data keeps the first default, but a "
                 + "backup from before that property would get the new one. To prevent that, write "
                 + string.Join(" and ", edited[false].Select(one => $"FirstDefault(\"{one.Path}\", {one.Json})"))
-                + " in the constructor.");
+                + " in the constructor. These values are JSON, so write a decimal, a list or a record as in C#. If they "
+                + "come from a wrong backup, restore the right one instead.");
         return edited.Count == 0 ? null : string.Join(' ', sentences);
     }
 
@@ -58,7 +59,7 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
             ? "The restored data is older than this release, and gets the defaults "
                 + string.Join(", ", assumed.Select(one => $"{one.Path} = {one.Json}"))
                 + ". If one of these properties was added with another default, stop the nodes, state that one with "
-                + "FirstDefault in the constructor, and restore the backup again."
+                + "FirstDefault in the constructor, and restore the backup again, which discards later writes."
             : null;
 
     /// <summary>The defaults that the rows and messages of a catalog get from a later revision of it.</summary>
