@@ -3,15 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Raft.Specs.InProcess.AspNetCore;
 
-/// <summary>Keeps what <c>MapRaft</c> logs.</summary>
-internal sealed class LogLines : ILoggerProvider, ILogger
+/// <summary>Keeps what <c>MapRaft</c> logs, or another category.</summary>
+internal sealed class LogLines(string category = "Raft.AspNetCore") : ILoggerProvider, ILogger
 {
     private readonly ConcurrentQueue<string> _lines = new();
 
     public IEnumerable<string> All => _lines;
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName == "Raft.AspNetCore" ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+        categoryName == category ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

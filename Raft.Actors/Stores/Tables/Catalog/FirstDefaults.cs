@@ -48,8 +48,8 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
                 "This release has edited the default of an added property. Stored data keeps the first default, but a "
                 + "backup from before that property would get the new one. To prevent that, write "
                 + string.Join(" and ", edited[false].Select(one => $"FirstDefault(\"{one.Path}\", {one.Json})"))
-                + " in the constructor. These values are JSON, so write a decimal, a list or a record as in C#. If they "
-                + "come from a wrong backup, restore the right one instead.");
+                + " in the constructor. These values are JSON, so write a decimal, a list or a record as in C#. If "
+                + "they come from a wrong backup, restore the right one instead.");
         return edited.Count == 0 ? null : string.Join(' ', sentences);
     }
 

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.AspNetCore;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
@@ -130,6 +132,27 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
+    public async Task A_restored_set_warns_of_the_defaults_that_it_assumes()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
+        await Write(set, 0);
+        await set.Online(0, "backup", set.Backup);
+        await DeployVat(set, release, 19);
+        await set.Stop(0, 1, 2);
+        Assert.DoesNotContain(release.Log.All, line => line.Contains("The restored data"));
+        for (var host = 0; host < 3; host++)
+            Directory.Delete(set.Shop.Data(host), recursive: true);
+
+        await set.Offline(0, 0, "restore", set.Backup);
+        release.Vat = 21;
+        await set.Start(0, 1, 2);
+        await set.Settled();
+
+        Assert.Contains(release.Log.All, line => line.Contains("gets the defaults parcels.Vat = 21"));
+    }
+
+    [Fact]
     public async Task The_restore_of_a_wrong_backup_leaves_no_default_to_the_next_restore()
     {
         await using var staging = await Hosts(new() { Vat = 21 }, shards: 2).Found(0, 1, 2);
@@ -225,7 +248,8 @@ public sealed class PlacedTablesSpecs
 
     private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
     {
-        Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
+        Services = services => services.AddSingleton(release).AddSingleton<ILoggerProvider>(release.Log)
+            .AddRaftClient<Parcels>("bank"),
         OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
             "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
     };
@@ -252,6 +276,8 @@ public sealed class PlacedTablesSpecs
     private sealed class Release
     {
         public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
+
+        public LogLines Log { get; } = new(typeof(Akka.Actor.ActorSystem).FullName!);
 
         public bool HasIndex { get; set; }
 
