@@ -30,7 +30,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
     /// <exception cref="SqliteException">The file cannot be read.</exception>
     public Reader? Open()
     {
-        if (!OpenedFile.Exists(File))
+        if (!OpenedFile.Exists(File) || RollbackJournal.IsOfNewDatabase(File))
             return null;
         var settings = new SqliteConnectionStringBuilder
         {

@@ -15,7 +15,10 @@ namespace Raft.Actors.Storage;
 /// </remarks>
 internal static class WriteAheadLog
 {
-    private const int HeaderSize = 32, FrameHeaderSize = 24, SectorSize = 512;
+    /// <summary>A log that is no longer than this has no transaction.</summary>
+    public const int HeaderSize = 32;
+
+    private const int FrameHeaderSize = 24, SectorSize = 512;
     private const uint Magic = 0x377f0682;
 
     /// <summary>Checks the log of a database that no process has open.</summary>

@@ -38,7 +38,7 @@ public sealed class FileWritingSpecs
         ("/ExportDatabase.cs", Sqlite),         // fills a DurableFile.UnfinishedFile
         // These only read.
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens), ("/OpenedFile.cs", ["NativeFiles::IdentityOf"]),
-        ("/UnlockedJournal.cs", Opens),
+        ("/UnlockedJournal.cs", Opens), ("/RollbackJournal.cs", Opens),
         ("/Disks.cs", ["NativeFiles::IdentityOf"]),
         // An image counts only after DurableFile.Complete, and a start deletes those that no snapshot has.
         ("/ImageFolder.cs", [.. Opens, .. Deletes]),

@@ -33,6 +33,8 @@ internal static class NodeScenarios
         Loaded("tables-3", bench => Tables(bench, 3), 120, Mixed),
         Loaded("journal", bench => Journal(bench, 1), 120, 0, 200, 8000),
         Loaded("journal-3", bench => Journal(bench, 3), 90, 0, 200, 8000),
+        new("first-start", bench => FirstStart(Store(bench, 1, []))),
+        new("first-groups", bench => FirstStart(Machine(bench, 1, groups: 3))),
         new("install-3", Install), new("repair", RepairRecords), new("repair-3", RepairState),
         new("second-outage", SecondOutage), new("killed", Killed),
         new("failing-disk", bench => FailingDisk(bench, Store(bench, 1, OnDisk))),
@@ -67,6 +69,14 @@ internal static class NodeScenarios
             await cluster.Load(writes / 4, sizes);
             return cluster.Check;
         });
+
+    /// <summary>In a longer recording, few states fall into the creation of the files.</summary>
+    private static async Task<StateCheck> FirstStart(PoweredCluster cluster)
+    {
+        await cluster.Start();
+        await cluster.Load(12, 200);
+        return cluster.Check;
+    }
 
     /// <summary>A follower needs a snapshot. Afterwards each write needs that follower.</summary>
     private static async Task<StateCheck> Install(Bench bench)
