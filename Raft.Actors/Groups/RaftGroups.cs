@@ -185,6 +185,7 @@ public sealed class RaftGroupsExtension : IExtension
     /// <c>raft.journal-deadline</c>, in real time. If the disk takes longer, the call returns, and a mismatch fails
     /// each group's <see cref="RaftGroup.Stopped"/> instead.
     /// </exception>
+    /// <exception cref="ConfigurationException">The set is placed, and its journal is missing.</exception>
     public IReadOnlyList<RaftGroup> StartShards(
         string name, int count, RaftSettings settings, Func<IStateMachine> machine)
     {

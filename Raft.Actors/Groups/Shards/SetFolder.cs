@@ -43,6 +43,12 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
     /// <summary>Whether this folder's check also holds for another shard.</summary>
     public bool Permits(ShardPlace other) => other.Count == shard.Count && _check is not { IsFaulted: true };
 
+    /// <summary>
+    /// Refuses a placed set without its journal. It is not enough that the replicas refuse: placement, and the nodes of
+    /// the shards that are elsewhere, would create the file, and the next start would accept it.
+    /// </summary>
+    public void RequireJournalOfAllShards() => _files?.RequireJournal(Enumerable.Range(0, shard.Count).Select(IdOf));
+
     /// <summary>Gives a node its permit and its vetoes. The first call waits for the disk in real time.</summary>
     /// <exception cref="RaftConfigException">The disk has another number.</exception>
     public NodeSetup AddTo(NodeSetup setup)
@@ -107,7 +113,7 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
 
     private async Task Check()
     {
-        _files?.RequireJournal(RaftNode.NameOnDisk(shard.Group, settings.Node));
+        _files?.RequireJournal(IdOf(shard.Index));
         if (settings.Replicas == 0)
             await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);
@@ -128,8 +134,9 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
         await number.Write(shard.Count).ConfigureAwait(false);
     }
 
-    private PluginRecords RecordsOf(int index) =>
-        new(system, settings, RaftNode.NameOnDisk((shard with { Index = index }).Group, settings.Node));
+    private string IdOf(int index) => RaftNode.NameOnDisk((shard with { Index = index }).Group, settings.Node);
+
+    private PluginRecords RecordsOf(int index) => new(system, settings, IdOf(index));
 
     private async Task<bool> IsRestored(int index) =>
         await RecordsOf(index).Snapshot().ConfigureAwait(false) is { Snapshot: LedgerSnapshot snapshot }

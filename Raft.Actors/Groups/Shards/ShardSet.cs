@@ -38,12 +38,15 @@ internal sealed class ShardSet(ExtendedActorSystem system, string name)
         {
             if (!_folders.TryGetValue(key, out var folder) || !folder.Permits(shard))
                 _folders[key] = folder = new(system, shard, settings);
+            if (settings.Replicas > 0 && Placed is null)
+                folder.RequireJournalOfAllShards();
             if (startsAll && shard.Index == 0)
                 Barrier = new(shard.Count, Timing.SystemTime.Of(system));
             setup = folder.AddTo(startsAll ? Barrier!.AddTo(setup) : setup);
             if (settings.Replicas > 0)
                 return (Placed ??= new(system, shard, settings, autopilot)).AddTo(setup);
-            if (system.Provider.DefaultAddress.HasGlobalScope)
+            // The watch reads the journal, which would create a missing one.
+            if (system.Provider.DefaultAddress.HasGlobalScope && setup.Permit is not { IsFaulted: true })
                 _watch ??= system.ActorOf(Props.Create(() => new GuestWatch(this)));
             if (settings.HasStrictReadiness)
                 _failures ??= system.ActorOf(Props.Create(() => new FailedStartWatch(this)));

@@ -81,7 +81,7 @@ public sealed class SqliteJournal : ActorBase
                     Self.Tell(ContinueReplay.Instance);
                 break;
             case ContinueReplay: Replay(_replays.Dequeue()); break;
-            default: return PluginHealth.Answer(message, Sender, Self, () => Events.Highest(""));
+            default: return PluginHealth.Answer(message, Sender, Self, CheckHealth);
         }
 
         return true;
@@ -93,6 +93,15 @@ public sealed class SqliteJournal : ActorBase
         Handover.Withdraw();
         Close();
         _lock?.Dispose();
+    }
+
+    /// <summary>Creates no file, because a node has to notice that its journal is missing.</summary>
+    private void CheckHealth()
+    {
+        var wouldCreate = _opened is null && SqliteFile.FullPathOf(_config, Section) is { } file
+            && !OpenedFile.Exists(file) && Directory.Exists(Path.GetDirectoryName(file));
+        if (!wouldCreate)
+            Events.Highest("");
     }
 
     private EventTable Open()

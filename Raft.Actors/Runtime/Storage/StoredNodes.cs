@@ -89,7 +89,7 @@ internal sealed class StoredNodes
     /// journal, because that creates it.
     /// </summary>
     /// <exception cref="ConfigurationException">The file is missing, and one of its nodes has run before.</exception>
-    public void RequireJournal(string id)
+    public void RequireJournal(params IEnumerable<string> ids)
     {
         if (!IsComplete || OpenedFile.Exists(_tables[^1].File))
             return;
@@ -98,7 +98,7 @@ internal sealed class StoredNodes
             // A new node would create the file for all. Only with other paths can the others have their own journals.
             using var snapshots = _tables[0].Open();
             var isShared = _tables[^1].File == Path.Combine(Path.GetDirectoryName(_tables[0].File)!, "journal.db");
-            if (snapshots is null || !(isShared ? snapshots.HasNodes() : snapshots.BytesOf(id) > 0))
+            if (snapshots is null || !(isShared ? snapshots.HasNodes() : ids.Any(id => snapshots.BytesOf(id) > 0)))
                 return;
         }
         catch (SqliteException)

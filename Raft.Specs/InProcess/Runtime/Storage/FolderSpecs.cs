@@ -172,6 +172,7 @@ public sealed class FolderSpecs : IAsyncLifetime
         Assert.Contains("journal.db is missing, although", await _node.ReasonOfEnd());
         var added = RaftGroups.Get(_node.System).Start("added", _node.Group.Settings, () => new KeyValueMachine());
         await Assert.ThrowsAsync<RaftNodeFailedException>(() => added.Stopped.WaitAsync(DiskNode.MaxWait));
+        await Akka.Persistence.Persistence.Instance.Apply(_node.System).CheckJournalHealthAsync(SqliteJournal.Section);
         await _node.Stop();
 
         File.Move(target + ".unmounted", target);       // fails if the node has created the file
