@@ -183,9 +183,8 @@ public sealed class RaftGroupsExtension : IExtension
     /// <exception cref="RaftConfigException">
     /// The data on disk was written with another number of shards. The call waits for that check up to
     /// <c>raft.journal-deadline</c>, in real time. If the disk takes longer, the call returns, and a mismatch fails
-    /// each group's <see cref="RaftGroup.Stopped"/> instead.
+    /// each group's <see cref="RaftGroup.Stopped"/> instead. A placed set also throws this if its journal is missing.
     /// </exception>
-    /// <exception cref="ConfigurationException">The set is placed, and its journal is missing.</exception>
     public IReadOnlyList<RaftGroup> StartShards(
         string name, int count, RaftSettings settings, Func<IStateMachine> machine)
     {

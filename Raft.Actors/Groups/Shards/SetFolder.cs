@@ -43,18 +43,16 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
     /// <summary>Whether this folder's check also holds for another shard.</summary>
     public bool Permits(ShardPlace other) => other.Count == shard.Count && _check is not { IsFaulted: true };
 
-    /// <summary>
-    /// Refuses a placed set without its journal. It is not enough that the replicas refuse: placement, and the nodes of
-    /// the shards that are elsewhere, would create the file, and the next start would accept it.
-    /// </summary>
-    public void RequireJournalOfAllShards() => _files?.RequireJournal(Enumerable.Range(0, shard.Count).Select(IdOf));
-
     /// <summary>Gives a node its permit and its vetoes. The first call waits for the disk in real time.</summary>
+    /// <param name="setup">The node.</param>
+    /// <param name="sharesJournal">Whether all shards are known to use this node's journal.</param>
     /// <exception cref="RaftConfigException">The disk has another number.</exception>
-    public NodeSetup AddTo(NodeSetup setup)
+    public NodeSetup AddTo(NodeSetup setup, bool sharesJournal)
     {
         if (_check is null)
-            Task.WaitAny([_check = Check()], SystemTime.Of(system) is ManualTime ? default : settings.JournalDeadline);
+            Task.WaitAny(
+                [_check = Check(sharesJournal)],
+                SystemTime.Of(system) is ManualTime ? default : settings.JournalDeadline);
         var found = _found ??= new(List);
         return _check.Exception?.InnerException is RaftConfigException refused ? throw refused : setup with
         {
@@ -111,9 +109,10 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
         }
     }
 
-    private async Task Check()
+    private async Task Check(bool sharesJournal)
     {
-        _files?.RequireJournal(IdOf(shard.Index));
+        // This shard may have no data here. It would then create the journal that the others are missing.
+        _files?.RequireJournal(sharesJournal ? Enumerable.Range(0, shard.Count).Select(IdOf) : [IdOf(shard.Index)]);
         if (settings.Replicas == 0)
             await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);

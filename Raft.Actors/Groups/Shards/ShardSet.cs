@@ -38,15 +38,17 @@ internal sealed class ShardSet(ExtendedActorSystem system, string name)
         {
             if (!_folders.TryGetValue(key, out var folder) || !folder.Permits(shard))
                 _folders[key] = folder = new(system, shard, settings);
-            if (settings.Replicas > 0 && Placed is null)
-                folder.RequireJournalOfAllShards();
             if (startsAll && shard.Index == 0)
                 Barrier = new(shard.Count, Timing.SystemTime.Of(system));
-            setup = folder.AddTo(startsAll ? Barrier!.AddTo(setup) : setup);
+            var startsPlacement = settings.Replicas > 0 && Placed is null;
+            setup = folder.AddTo(startsAll ? Barrier!.AddTo(setup) : setup, startsAll || startsPlacement);
+            // Placement and the guests' watch read the journal, which would create a missing one.
+            if (startsPlacement && setup.Refusal is { } refused)
+                throw new Configuration.RaftConfigException(
+                    "raft.journal-plugin", settings.JournalPluginId, refused.Message);
             if (settings.Replicas > 0)
                 return (Placed ??= new(system, shard, settings, autopilot)).AddTo(setup);
-            // The watch reads the journal, which would create a missing one.
-            if (system.Provider.DefaultAddress.HasGlobalScope && setup.Permit is not { IsFaulted: true })
+            if (system.Provider.DefaultAddress.HasGlobalScope && setup.Refusal is null)
                 _watch ??= system.ActorOf(Props.Create(() => new GuestWatch(this)));
             if (settings.HasStrictReadiness)
                 _failures ??= system.ActorOf(Props.Create(() => new FailedStartWatch(this)));

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 
@@ -48,6 +49,9 @@ internal sealed record NodeSetup
 
     /// <summary>The node writes nothing before this completes, and stops if it fails.</summary>
     public Task Permit { get; init; } = Task.CompletedTask;
+
+    /// <summary>Why the <see cref="Permit"/> is refused already, or null. The node must then open no file.</summary>
+    public ConfigurationException? Refusal => Permit.Exception?.InnerException as ConfigurationException;
 
     /// <summary>Called when the node could take a role. It waits for the task, and stops if that fails.</summary>
     public Func<Task> WhenAllReplayed { get; init; } = () => Task.CompletedTask;

@@ -144,7 +144,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     /// <summary>Stops the node if it gets no lock. Even its recovery can write, to repair a file.</summary>
     private bool TakeLock()
     {
-        _lock = NodeLock.TryTake(Context.System, _setup.Settings, PersistenceId, out var refusal);
+        var refusal = _setup.Refusal;
+        _lock = refusal is null ? NodeLock.TryTake(Context.System, _setup.Settings, PersistenceId, out refusal) : null;
         if (refusal is not null)
             OnRecoveryFailure(refusal);
         return refusal is null;

@@ -109,7 +109,8 @@ internal sealed class StoredNodes
         throw new ConfigurationException(
             $"{_tables[^1].File} is missing, although {_tables[0].File} has data. If the journal is on another disk, "
             + "mount that first. If it is lost, move the data folder aside, and add the node again with an empty one. "
-            + "If no member has its journal, create an empty file in its place, and use raft recover");
+            + "If no member has its journal, restore a backup. For a single group you can instead create an empty "
+            + "file in its place, and use raft recover");
     }
 
     /// <summary>The size of a node's records in the databases.</summary>
