@@ -46,7 +46,7 @@ internal sealed class NodeLock : IDisposable
             return null;
         try
         {
-            StoredNodes.Of(system.Settings.Config, settings)?.RequireJournal(node);
+            JournalGuard.Of(system.Settings.Config, settings)?.Require(node);
             return Take(system, journal, node);
         }
         catch (ConfigurationException refused)

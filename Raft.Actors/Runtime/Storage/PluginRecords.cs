@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Persistence;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
@@ -15,8 +16,7 @@ namespace Raft.Actors.Storage;
 /// <param name="owner">The persistence id.</param>
 internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, string owner)
 {
-    private IActorRef Journal =>
-        Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
+    private IActorRef Journal => field ??= OpenJournal();
 
     /// <summary>The highest number that an event has had, and that event unless it is deleted or damaged.</summary>
     public async Task<(long Number, RaftEvent? Event)> Last()
@@ -56,6 +56,23 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
             Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId),
             _ => request);
 
+    private IActorRef OpenJournal()
+    {
+        try
+        {
+            JournalGuard.Of(system.Settings.Config, settings)?.NoteCreation();
+        }
+        catch (ConfigurationException refused)
+        {
+            throw Failure(refused);
+        }
+
+        return Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
+    }
+
+    private IOException Failure(Exception cause) =>
+        new($"the data of {owner} cannot be read or changed: {cause.Message}", cause);
+
     private async Task<TAnswer> Ask<TAnswer>(
         IActorRef plugin, Func<IActorRef, object> request, Action<RaftEvent>? each = null)
     {
@@ -69,9 +86,7 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
         var answer = await done.Task.ConfigureAwait(false);
         await time.Resume();
         system.Stop(receiver);
-        return answer is Exception failure
-            ? throw new IOException($"the data of {owner} cannot be read or changed: {failure.Message}", failure)
-            : (TAnswer)answer;
+        return answer is Exception failure ? throw Failure(failure) : (TAnswer)answer;
     }
 
     private sealed class Receiver(TaskCompletionSource<object> done, Action<RaftEvent>? each) : UntypedActor

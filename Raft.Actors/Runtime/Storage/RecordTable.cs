@@ -20,8 +20,14 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
     private const int BusySeconds = 5;
 
+    /// <summary>The table with the highest number of each actor whose events are all deleted, or null.</summary>
+    private string? Metadata { get; init; }
+
     public static RecordTable OfEvents(string file, Config plugin) => new(
-        file, plugin.GetString("table-name", "event_journal"), "manifest IN ('NF', 'EA') ORDER BY sequence_nr");
+        file, plugin.GetString("table-name", "event_journal"), "manifest IN ('NF', 'EA') ORDER BY sequence_nr")
+    {
+        Metadata = plugin.GetString("metadata-table-name", "journal_metadata"),
+    };
 
     public static RecordTable OfSnapshots(string file, Config plugin) => new(
         file, plugin.GetString("table-name", "snapshot"), "manifest = 'LS' ORDER BY sequence_nr DESC LIMIT 1");
@@ -74,8 +80,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         public bool Open()
         {
             connection.Open();
-            using var exists = connection.Prepare("SELECT 1 FROM sqlite_master WHERE name = @0 COLLATE NOCASE", 1);
-            return exists.With(table.Name).ExecuteScalar() is not null;
+            return HasTable(table.Name);
         }
 
         /// <summary>
@@ -111,10 +116,22 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         }
 
         /// <summary>The records of a node. They are read only as far as the caller goes.</summary>
-        public IEnumerable<RaftEvent> Records(string id) => Select(id, table.Selection);
+        public IEnumerable<RaftEvent> Records(string id) => Select<RaftEvent>(id, table.Selection);
 
         /// <summary>The changes of a node's members that an operator has forced.</summary>
-        public IEnumerable<RaftEvent> Recoveries(string id) => Select(id, "manifest = 'RF'");
+        public IEnumerable<RaftEvent> Recoveries(string id) => Select<RaftEvent>(id, "manifest = 'RF'");
+
+        /// <summary>The first event of a node, unless a snapshot has replaced it.</summary>
+        public NodeBootstrapped? BootstrapOf(string id) =>
+            Select<NodeBootstrapped>(id, "sequence_nr = 1 AND manifest = 'NF'").FirstOrDefault();
+
+        /// <summary>The mark of a node, or null.</summary>
+        public HighWaterMark? MarkOf(string id) =>
+            Select<HighWaterMark>(id + PluginImages.MarkEnding, "manifest = 'HW'").FirstOrDefault();
+
+        /// <summary>Whether the table shows that a node has written events. A restored snapshot covers none.</summary>
+        public bool ShowsEvents(string id) =>
+            HasNumber(table.Name, id) || (table.Metadata is { } other && HasTable(other) && HasNumber(other, id));
 
         /// <summary>Whether any node has a record, even if it is only a mark.</summary>
         public bool HasNodes()
@@ -133,13 +150,26 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
         public void Dispose() => connection.Dispose();
 
-        private IEnumerable<RaftEvent> Select(string id, string selection)
+        private bool HasTable(string name)
+        {
+            using var exists = connection.Prepare("SELECT 1 FROM sqlite_master WHERE name = @0 COLLATE NOCASE", 1);
+            return exists.With(name).ExecuteScalar() is not null;
+        }
+
+        private bool HasNumber(string name, string id)
+        {
+            using var any = connection.Prepare(
+                $"SELECT 1 FROM \"{name}\" WHERE persistence_id = @0 AND sequence_nr > 0", 1);
+            return any.With(id).ExecuteScalar() is not null;
+        }
+
+        private IEnumerable<T> Select<T>(string id, string selection)
         {
             using var select = connection.Prepare(
                 $"SELECT manifest, payload FROM \"{table.Name}\" WHERE persistence_id = @0 AND {selection}", 1);
             using var rows = select.With(id).ExecuteReader();
             while (rows.Read())
-                yield return (RaftEvent)RaftCodec.Decode(rows.GetString(0), rows.GetFieldValue<byte[]>(1));
+                yield return (T)RaftCodec.Decode(rows.GetString(0), rows.GetFieldValue<byte[]>(1));
         }
     }
 }

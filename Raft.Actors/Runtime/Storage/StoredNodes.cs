@@ -29,6 +29,9 @@ internal sealed class StoredNodes
     /// <summary>Whether both plug-ins are ours, so that these files have all of a node's data.</summary>
     public bool IsComplete => _tables.Count == 2;
 
+    /// <summary>The guard of the journal, or null unless <see cref="IsComplete"/>.</summary>
+    public JournalGuard? Guard => _tables is [var snapshots, var events] ? new(snapshots, events) : null;
+
     /// <summary>A folder with the usual files.</summary>
     public static StoredNodes In(string folder) => new(
     [
@@ -41,12 +44,16 @@ internal sealed class StoredNodes
     /// </summary>
     /// <param name="all">The configuration of the node's actor system.</param>
     /// <param name="settings">The node's settings.</param>
-    public static StoredNodes? Of(Config all, NodeSettings settings)
+    public static StoredNodes? Of(Config all, NodeSettings settings) =>
+        Of(all, settings.JournalPluginId, settings.SnapshotPluginId);
+
+    /// <summary>The same for the ids of two plug-ins.</summary>
+    public static StoredNodes? Of(Config all, string journalId, string snapshotsId)
     {
         RecordTable?[] tables =
         [
-            Table<SqliteSnapshotStore>(settings.SnapshotPluginId, RecordTable.OfSnapshots),
-            Table<SqliteJournal>(settings.JournalPluginId, RecordTable.OfEvents),
+            Table<SqliteSnapshotStore>(snapshotsId, RecordTable.OfSnapshots),
+            Table<SqliteJournal>(journalId, RecordTable.OfEvents),
         ];
         return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
 
@@ -81,36 +88,6 @@ internal sealed class StoredNodes
             where one.Id == id && !NodeLock.IsHeld(other._tables[^1].File, id)
             select one with { Misplaced = near.Description };
         return [.. List(group), .. misplaced];
-    }
-
-    /// <summary>
-    /// Keeps a node from starting without its journal, which may be on a disk that is not mounted yet. It would take
-    /// its last entries for lost, and if all voters do so, they go on without them. Call this before anything opens the
-    /// journal, because that creates it.
-    /// </summary>
-    /// <exception cref="ConfigurationException">The file is missing, and one of its nodes has run before.</exception>
-    public void RequireJournal(params IEnumerable<string> ids)
-    {
-        if (!IsComplete || OpenedFile.Exists(_tables[^1].File))
-            return;
-        try
-        {
-            // A new node would create the file for all. Only with other paths can the others have their own journals.
-            using var snapshots = _tables[0].Open();
-            var isShared = _tables[^1].File == Path.Combine(Path.GetDirectoryName(_tables[0].File)!, "journal.db");
-            if (snapshots is null || !(isShared ? snapshots.HasNodes() : ids.Any(id => snapshots.BytesOf(id) > 0)))
-                return;
-        }
-        catch (SqliteException)
-        {
-            // Unreadable snapshots are no sign of a new node either.
-        }
-
-        throw new ConfigurationException(
-            $"{_tables[^1].File} is missing, although {_tables[0].File} has data. If the journal is on another disk, "
-            + "mount that first. If it is lost, move the data folder aside, and add the node again with an empty one. "
-            + "If no member has its journal, restore a backup. For a single group you can instead create an empty "
-            + "file in its place, and use raft recover");
     }
 
     /// <summary>The size of a node's records in the databases.</summary>

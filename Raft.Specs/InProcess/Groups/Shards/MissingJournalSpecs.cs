@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Node;
+using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Fixtures;
 
 namespace Raft.Specs.InProcess.Groups.Shards;
@@ -46,6 +47,19 @@ public sealed class MissingJournalSpecs : IDisposable
         }
 
         Assert.False(File.Exists(PathOf(journal)));
+    }
+
+    [Fact]
+    public async Task A_restore_is_refused_until_the_journal_is_back()
+    {
+        await using var host = await HostWithout("journal.db");
+        var shard = host[0].StartShards("bank", 2, Ballast.Create)[1];
+        await Assert.ThrowsAsync<RaftNodeFailedException>(() => shard.Stopped.WaitAsync(GroupHosts.MaxWait));
+
+        var report = await host[0].Keeper.Serve(
+            new(shard.Settings.ClusterId, shard.Name, shard.Settings.Node, ShardStep.Check, 1));
+
+        Assert.Contains("journal.db is missing, although", report.Problem);
     }
 
     private string PathOf(string file) => Path.Combine(_folder, file).WithSlashes();
