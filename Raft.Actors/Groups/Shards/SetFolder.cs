@@ -112,7 +112,8 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
     private async Task Check(bool sharesJournal)
     {
         // This shard may have no data here. It would then create the journal that the others are missing.
-        _files?.Guard?.Require(sharesJournal ? Enumerable.Range(0, shard.Count).Select(IdOf) : [IdOf(shard.Index)]);
+        _files?.Guard?.RequireOwn(
+            settings, sharesJournal ? Enumerable.Range(0, shard.Count).Select(IdOf) : [IdOf(shard.Index)]);
         if (settings.Replicas == 0)
             await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);

@@ -145,7 +145,9 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private bool TakeLock()
     {
         var refusal = _setup.Refusal;
-        _lock = refusal is null ? NodeLock.TryTake(Context.System, _setup.Settings, PersistenceId, out refusal) : null;
+        _lock = refusal is null
+            ? NodeLock.TryTake(Context.System, _setup.Settings, PersistenceId, out refusal, starts: true)
+            : null;
         if (refusal is not null)
             OnRecoveryFailure(refusal);
         return refusal is null;

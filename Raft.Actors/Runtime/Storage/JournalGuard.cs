@@ -1,4 +1,3 @@
-using System.Runtime.Serialization;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Driver;
@@ -11,70 +10,34 @@ namespace Raft.Actors.Storage;
 /// last entries for lost, and if all voters do so, they go on without them.
 /// </summary>
 /// <remarks>
-/// Nodes that share their snapshots may each have their own journal, so a new one cannot always be refused. A marker
-/// file then records that the snapshots have had several journals, and each node checks that it has found its own.
-/// Without the marker, a journal that lacks a node is merely damaged, and the leader repairs it.
+/// Whoever uses the plug-in meanwhile creates a second journal, so a node also checks that it has found its own. Only
+/// a folder that has always had its journal inside is exempt: there the file is damaged, and the leader repairs it.
 /// </remarks>
 /// <param name="snapshots">The table of the snapshots and marks.</param>
 /// <param name="events">The journal's table.</param>
 internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 {
-    private string Marker => snapshots.File + ".several-journals";
+    private string Marker => snapshots.File + ".journal-elsewhere";
 
-    private bool IsMissing => !OpenedFile.Exists(events.File);
+    private bool HasUsualPath => events.File == Path.Combine(Path.GetDirectoryName(snapshots.File)!, "journal.db");
 
     /// <summary>The guard of a node's journal, or null unless both of its plug-ins are ours and have files.</summary>
     public static JournalGuard? Of(Config all, NodeSettings settings) => StoredNodes.Of(all, settings)?.Guard;
 
-    /// <summary>The guard of a file, if it is the journal in the section <c>raft</c>. Otherwise null.</summary>
-    public static JournalGuard? OfDefault(Config all, string? journal) =>
-        all.GetString("raft.journal-plugin") is { Length: > 0 } journalId
-        && all.GetString("raft.snapshot-plugin") is { Length: > 0 } snapshotsId
-        && new[] { journalId, snapshotsId }.All(id => all.GetString($"{id}.connection-string") is { Length: > 0 })
-        && StoredNodes.Of(all, journalId, snapshotsId) is { } files && files.Files.Last() == journal
-            ? files.Guard
-            : null;
-
-    /// <summary>Checks the journal of some nodes. Call this before anything opens it, which creates it.</summary>
-    /// <exception cref="ConfigurationException">It is missing, or it is not the one that they have used.</exception>
-    public void Require(params IEnumerable<string> ids)
+    /// <summary>Ends the exemption of a folder whose journal has been taken out, before a new one is created.</summary>
+    /// <param name="journal">The full path of the file that a plug-in is about to open.</param>
+    public static void BeforeOpening(string journal)
     {
-        if (IsMissing)
-        {
-            RequireNew(ids);
-            NoteCreation();
-        }
-        else if (File.Exists(Marker) && ids.FirstOrDefault(HasUsedAnother) is { } id)
-        {
-            throw new ConfigurationException(
-                $"{events.File} is not the journal that {id} has used. A second journal was created for "
-                + $"{snapshots.File}, perhaps while a disk was not mounted. Mount that disk, or correct the journal's "
-                + "path. If both are right, see \"A second journal\" in data-folder.md");
-        }
+        var folder = StoredNodes.In(Path.GetDirectoryName(journal)!);
+        if (folder.Files.Last() == journal && folder.Guard is { } guard && guard.IsMissedBy([]))
+            guard.WriteMarker();
     }
 
-    /// <summary>Writes the marker if opening the journal would now create it, although nodes have run here.</summary>
-    /// <exception cref="ConfigurationException">The marker cannot be written.</exception>
-    public void NoteCreation()
+    /// <summary>Call this before anything opens the journal, because that creates it.</summary>
+    /// <exception cref="ConfigurationException">The file is missing, and one of its nodes has run before.</exception>
+    public void RequireFile(params IEnumerable<string> ids)
     {
-        try
-        {
-            // During the look at the snapshots, another new node may have created the journal and saved its mark.
-            if (IsMissing && MayHave(table => table.HasNodes()) && IsMissing)
-                DurableFile.Create(Marker);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new ConfigurationException(
-                $"{events.File} is not created, because {Marker} cannot be written. Check that disk: {e.Message}", e);
-        }
-    }
-
-    private void RequireNew(IEnumerable<string> ids)
-    {
-        // A new node would create the file for all. Only with other paths can the others have their own journals.
-        var isShared = events.File == Path.Combine(Path.GetDirectoryName(snapshots.File)!, "journal.db");
-        if (MayHave(table => isShared ? table.HasNodes() : ids.Any(id => table.BytesOf(id) > 0)))
+        if (IsMissedBy(ids))
             throw new ConfigurationException(
                 $"{events.File} is missing, although {snapshots.File} has data. If the journal is on another disk, "
                 + "mount that first. If it is lost, move the data folder aside, and add the node again with an empty "
@@ -82,40 +45,70 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
                 + "empty file in its place, and use raft recover");
     }
 
-    private bool HasUsedAnother(string id)
+    /// <summary>As <see cref="RequireFile"/>, and checks that the nodes have not used another journal.</summary>
+    /// <exception cref="ConfigurationException">The file is missing, or is not theirs.</exception>
+    public void RequireOwn(NodeSettings settings, params IEnumerable<string> ids)
     {
-        NodeBootstrapped? first;
-        try
-        {
-            using var journal = events.Open();
-            if (journal?.ShowsEvents(id) != true)
-                return MayHave(table => table.ShowsEvents(id) || table.MarkOf(id) is { Position: > 0 });
-            first = journal.BootstrapOf(id);
-        }
-        catch (Exception e) when (e is SqliteException or SerializationException)
-        {
-            throw new ConfigurationException($"{events.File} cannot be read: {e.Message}", e);
-        }
-
-        // A node that stopped before its first mark may have begun again in the other journal.
-        return first is not null
-            && Has(table => table.MarkOf(id) is { } mark && mark.Incarnation != first.Incarnation) is true;
+        RequireFile(ids);
+        if (HasUsualPath && new FileInfo(events.File).LinkTarget is null && !File.Exists(Marker))
+            return;
+        if (!settings.IgnoresOtherData && ids.FirstOrDefault(HasUsedAnother) is { } id)
+            throw new ConfigurationException(
+                $"{events.File} is not the journal that {id} has used, or it has been emptied. Mount the journal's "
+                + "disk, or correct its path. If both are right, see \"A second journal\" in data-folder.md");
+        WriteMarker();
     }
 
-    /// <summary>Unreadable snapshots are no sign of a new node either.</summary>
-    private bool MayHave(Func<RecordTable.Reader, bool> data) => Has(data) ?? true;
+    private bool IsMissedBy(IEnumerable<string> ids)
+    {
+        if (OpenedFile.Exists(events.File))
+            return false;
+        try
+        {
+            // A new node would create the file for all. Only with other paths can the others have their own journals.
+            using var table = snapshots.Open();
+            return table is not null && (HasUsualPath ? table.HasNodes() : ids.Any(id => table.BytesOf(id) > 0));
+        }
+        catch (SqliteException)
+        {
+            return true;                        // unreadable snapshots are no sign of a new node either
+        }
+    }
 
-    /// <summary>Looks into the snapshots. Returns null if they cannot be read.</summary>
-    private bool? Has(Func<RecordTable.Reader, bool> data)
+    private bool HasUsedAnother(string id)
     {
         try
         {
-            using var table = snapshots.Open();
-            return table is not null && data(table);
+            using var store = snapshots.Open();
+            using var journal = events.Open();
+            if (store is null)
+                return false;
+            var (highest, first) = (journal?.HighestNumberOf(id) ?? 0, journal?.BootstrapOf(id));
+            if (highest > 0 && first is null)
+                return false;                   // its snapshots have replaced the first events here
+            var (mark, snapshot) = (store.MarkOf(id), store.Records(id).FirstOrDefault() as LedgerSnapshot);
+            if ((snapshot?.Bootstrap.Incarnation ?? mark?.Incarnation) is not { } own || own == first?.Incarnation)
+                return false;
+            // A restore saves the snapshot of a new incarnation without an event, and leaves an older mark in place.
+            return snapshot is null || highest < store.HighestNumberOf(id)
+                || (highest == 0 && mark is { Position: > 0 } && mark.Incarnation == own);
         }
-        catch (Exception e) when (e is SqliteException or SerializationException)
+        catch (Exception e) when (e is SqliteException || SqliteFile.IsDamage(e))
         {
-            return null;
+            return false;                       // the plug-ins report or repair damage
+        }
+    }
+
+    private void WriteMarker()
+    {
+        try
+        {
+            if (!File.Exists(Marker))
+                DurableFile.Create(Marker);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The snapshot store reports a folder that it cannot write to, and the next start tries again.
         }
     }
 }

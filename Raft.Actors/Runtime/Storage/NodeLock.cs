@@ -37,8 +37,10 @@ internal sealed class NodeLock : IDisposable
     /// <param name="settings">The plug-ins.</param>
     /// <param name="node">The persistence id of the node.</param>
     /// <param name="refusal">Why the node must not start, or null.</param>
+    /// <param name="starts">Whether the node starts. An operator may also recover it with an empty journal.</param>
     public static NodeLock? TryTake(
-        ActorSystem system, NodeSettings settings, string node, out ConfigurationException? refusal)
+        ActorSystem system, NodeSettings settings, string node, out ConfigurationException? refusal,
+        bool starts = false)
     {
         refusal = null;
         if (system.Settings.Config.Section(settings.JournalPluginId) is not { } journal
@@ -46,7 +48,11 @@ internal sealed class NodeLock : IDisposable
             return null;
         try
         {
-            JournalGuard.Of(system.Settings.Config, settings)?.Require(node);
+            var guard = JournalGuard.Of(system.Settings.Config, settings);
+            if (starts)
+                guard?.RequireOwn(settings, node);
+            else
+                guard?.RequireFile(node);
             return Take(system, journal, node);
         }
         catch (ConfigurationException refused)

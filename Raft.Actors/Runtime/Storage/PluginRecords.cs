@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
@@ -16,7 +15,8 @@ namespace Raft.Actors.Storage;
 /// <param name="owner">The persistence id.</param>
 internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, string owner)
 {
-    private IActorRef Journal => field ??= OpenJournal();
+    private IActorRef Journal =>
+        Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
 
     /// <summary>The highest number that an event has had, and that event unless it is deleted or damaged.</summary>
     public async Task<(long Number, RaftEvent? Event)> Last()
@@ -56,23 +56,6 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
             Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(settings.SnapshotPluginId),
             _ => request);
 
-    private IActorRef OpenJournal()
-    {
-        try
-        {
-            JournalGuard.Of(system.Settings.Config, settings)?.NoteCreation();
-        }
-        catch (ConfigurationException refused)
-        {
-            throw Failure(refused);
-        }
-
-        return Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
-    }
-
-    private IOException Failure(Exception cause) =>
-        new($"the data of {owner} cannot be read or changed: {cause.Message}", cause);
-
     private async Task<TAnswer> Ask<TAnswer>(
         IActorRef plugin, Func<IActorRef, object> request, Action<RaftEvent>? each = null)
     {
@@ -86,7 +69,9 @@ internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, s
         var answer = await done.Task.ConfigureAwait(false);
         await time.Resume();
         system.Stop(receiver);
-        return answer is Exception failure ? throw Failure(failure) : (TAnswer)answer;
+        return answer is Exception failure
+            ? throw new IOException($"the data of {owner} cannot be read or changed: {failure.Message}", failure)
+            : (TAnswer)answer;
     }
 
     private sealed class Receiver(TaskCompletionSource<object> done, Action<RaftEvent>? each) : UntypedActor

@@ -129,9 +129,9 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         public HighWaterMark? MarkOf(string id) =>
             Select<HighWaterMark>(id + PluginImages.MarkEnding, "manifest = 'HW'").FirstOrDefault();
 
-        /// <summary>Whether the table shows that a node has written events. A restored snapshot covers none.</summary>
-        public bool ShowsEvents(string id) =>
-            HasNumber(table.Name, id) || (table.Metadata is { } other && HasTable(other) && HasNumber(other, id));
+        /// <summary>The number of a node's last event that this table has had or covers, or 0.</summary>
+        public long HighestNumberOf(string id) => Math.Max(
+            HighestIn(table.Name, id), table.Metadata is { } other && HasTable(other) ? HighestIn(other, id) : 0);
 
         /// <summary>Whether any node has a record, even if it is only a mark.</summary>
         public bool HasNodes()
@@ -156,11 +156,10 @@ internal sealed record RecordTable(string File, string Name, string Selection)
             return exists.With(name).ExecuteScalar() is not null;
         }
 
-        private bool HasNumber(string name, string id)
+        private long HighestIn(string name, string id)
         {
-            using var any = connection.Prepare(
-                $"SELECT 1 FROM \"{name}\" WHERE persistence_id = @0 AND sequence_nr > 0", 1);
-            return any.With(id).ExecuteScalar() is not null;
+            using var max = connection.Prepare($"SELECT MAX(sequence_nr) FROM \"{name}\" WHERE persistence_id = @0", 1);
+            return max.With(id).ExecuteScalar() as long? ?? 0;
         }
 
         private IEnumerable<T> Select<T>(string id, string selection)

@@ -108,9 +108,8 @@ public sealed class SqliteJournal : ActorBase
     {
         if (_lock is null && SqliteFile.PathOf(_config, Section) is { } file)
         {
-            // An actor of the application may come before the first node.
-            JournalGuard.OfDefault(Context.System.Settings.Config, SqliteFile.FullPathOf(_config, Section))
-                ?.NoteCreation();
+            if (SqliteFile.FullPathOf(_config, Section) is { } fullPath)
+                JournalGuard.BeforeOpening(fullPath);
             _lock = NodeLock.Take(Context.System, _config);
             if (IsRemote(file))
                 Context.GetLogger().Warning(

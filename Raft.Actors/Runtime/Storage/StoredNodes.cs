@@ -44,16 +44,12 @@ internal sealed class StoredNodes
     /// </summary>
     /// <param name="all">The configuration of the node's actor system.</param>
     /// <param name="settings">The node's settings.</param>
-    public static StoredNodes? Of(Config all, NodeSettings settings) =>
-        Of(all, settings.JournalPluginId, settings.SnapshotPluginId);
-
-    /// <summary>The same for the ids of two plug-ins.</summary>
-    public static StoredNodes? Of(Config all, string journalId, string snapshotsId)
+    public static StoredNodes? Of(Config all, NodeSettings settings)
     {
         RecordTable?[] tables =
         [
-            Table<SqliteSnapshotStore>(snapshotsId, RecordTable.OfSnapshots),
-            Table<SqliteJournal>(journalId, RecordTable.OfEvents),
+            Table<SqliteSnapshotStore>(settings.SnapshotPluginId, RecordTable.OfSnapshots),
+            Table<SqliteJournal>(settings.JournalPluginId, RecordTable.OfEvents),
         ];
         return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
 

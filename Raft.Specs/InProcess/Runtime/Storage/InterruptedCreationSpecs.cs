@@ -52,7 +52,7 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
             File.WriteAllBytes(_node.Snapshots + "-journal", []);
 
         Assert.Equal(StoredKind.Unreadable, Assert.Single(Files.List()).Kind);
-        Assert.Throws<ConfigurationException>(() => Files.Guard!.Require(DiskNode.PersistenceId));
+        Assert.Throws<ConfigurationException>(() => Files.Guard!.RequireFile(DiskNode.PersistenceId));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
         Interrupt(_node.Snapshots, "PRAGMA auto_vacuum = INCREMENTAL", pagesLeft: 1);
         File.WriteAllBytes(_node.Snapshots + "-wal", new byte[3 * PageBytes]);
 
-        Assert.Throws<ConfigurationException>(() => Files.Guard!.Require(DiskNode.PersistenceId));
+        Assert.Throws<ConfigurationException>(() => Files.Guard!.RequireFile(DiskNode.PersistenceId));
     }
 
     /// <summary>Leaves the rollback journal of an open transaction, and pages that never reached the disk.</summary>

@@ -3,34 +3,35 @@ using Akka.Persistence;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Node;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.Processes;
 
 namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Something creates an empty journal while the disk of the real one is not mounted.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class SecondJournalSpecs : IDisposable
 {
     private const string Usual = "raft.journal", Own = "own-journal";
 
     private readonly TempFolder _folder = TempFolder.Create("second-journal");
 
-    private string Marker => PathOf("snapshots.db.several-journals");
-
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("group")]
-    [InlineData("deletion")]
-    [InlineData("actor")]
-    public async Task A_node_refuses_it_and_has_all_writes_after_the_mount(string creator)
+    [InlineData("group", "other.db", Usual)]
+    [InlineData("deletion", "journal.db", Usual)]
+    [InlineData("actor", "other.db", Own)]
+    public async Task A_node_refuses_it_and_has_all_writes_after_the_mount(string creator, string file, string plugin)
     {
-        var plugin = creator == "actor" ? Usual : Own;
-        await Fill("old", "real.db", plugin);
-        Assert.False(File.Exists(Marker));
+        await Fill("old", file, plugin);
+        File.Move(PathOf(file), PathOf("real.db"));
+        File.Delete(PathOf("snapshots.db.journal-elsewhere"));      // 0.6.0 wrote none
 
-        await using (var host = Host("second.db", plugin))
+        await using (var host = Host(file, plugin))
         {
             await (creator switch
             {
@@ -41,46 +42,95 @@ public sealed class SecondJournalSpecs : IDisposable
             });
         }
 
-        await AssertRefused("old", "second.db");
+        await AssertRefused("old", file);
         Assert.Equal(2, await Read("old", "real.db"));
     }
 
     [Fact]
     public async Task Groups_with_separate_journals_start_from_their_own_even_after_a_move()
     {
-        await Fill("old", "real.db");
+        await Fill("old", "journal.db");
         await Fill("new", "second.db");
         File.Move(PathOf("second.db"), PathOf("moved.db"));
 
-        await AssertRefused("new", "real.db");
-        Assert.Equal((2, 2), (await Read("old", "real.db"), await Read("new", "moved.db")));
+        await AssertRefused("new", "journal.db");
+        Assert.Equal((2, 2), (await Read("old", "journal.db"), await Read("new", "moved.db")));
+    }
+
+    [Theory]
+    [InlineData("journal.db", "")]
+    [InlineData("other.db", "raft.ignore-other-data = on")]
+    public async Task An_emptied_journal_is_accepted_inside_the_folder_or_on_request(string file, string hocon)
+    {
+        await Fill("old", file);
+        await File.WriteAllBytesAsync(PathOf(file), []);
+
+        await using var host = Host(file, hocon: hocon);
+
+        Assert.Equal(1, await GroupHosts.Read(Start(host, "old").Client));
+    }
+
+    [UnixFact]
+    public async Task An_empty_file_behind_a_link_is_refused_until_an_operator_recovers_the_node()
+    {
+        File.CreateSymbolicLink(PathOf("journal.db"), PathOf("target.db"));
+        await Fill("old", "journal.db");
+        await File.WriteAllBytesAsync(PathOf("target.db"), []);
+        await AssertRefused("old", "journal.db");
+
+        await using (var host = Host("journal.db"))
+            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+
+        Assert.Equal(1, await Read("old", "journal.db"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restored_node_starts_and_then_refuses_another_journal(bool hasStartedEmpty)
+    {
+        await Fill("old", "second.db");
+        await using (var host = Host("real.db"))
+        {
+            var client = Start(host, "source").Client;
+            await GroupHosts.Write(client, 7);
+            using var backup = await client.Backup(GroupHosts.MaxWait);
+            if (hasStartedEmpty)
+                await new PluginRecords(host.Systems[0], SettingsOf(host), "raft-new-h0").Write(
+                    1, new NodeBootstrapped(SettingsOf(host).ClusterId, new("h0"), 1, ClusterConfiguration.Empty));
+            await new OfflineNode(host.Systems[0], "new", SettingsOf(host)).Restore(backup, [host.MemberOf(0)]);
+        }
+
+        Assert.Equal(7, await Read("new", "real.db"));
+        await RunUntilMark("new", "real.db");
+        await AssertRefused("new", "second.db");
+        Assert.Equal(1, await Read("new", "real.db"));
     }
 
     [Fact]
-    public async Task Without_the_marker_a_node_continues_from_its_snapshot()
+    public async Task A_deletion_warns_that_it_cannot_reach_the_journal()
     {
         await Fill("old", "real.db");
-        await Fill("new", "second.db");
-        Execute("snapshots.db", "DELETE FROM snapshot WHERE manifest = 'HW'");
-        await AssertRefused("new", "real.db");
+        await using var host = Host("second.db", hocon: "akka { loglevel = WARNING, loggers = [] }");
+        using var log = Inbox.Create(host.Systems[0]);
+        host.Systems[0].EventStream.Subscribe(log.Receiver, typeof(Akka.Event.Warning));
 
-        File.Delete(Marker);
+        Assert.True(await host[0].Destroy("old"));
 
-        Assert.Equal(1, await Read("new", "real.db"));
+        Assert.Contains("repeat the deletion", $"{await log.ReceiveAsync(GroupHosts.MaxWait)}");
     }
 
     [Fact]
     public async Task A_journal_is_still_its_own_when_a_snapshot_has_replaced_all_events()
     {
         await Fill("old", "real.db");
-        await Fill("new", "second.db");
         await using var host = Host("real.db");
         var records = new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0");
         await records.DeleteEvents((await records.Last()).Number);
 
         var guard = JournalGuard.Of(host.Systems[0].Settings.Config, SettingsOf(host))!;
 
-        Assert.Null(Record.Exception(() => guard.Require("raft-old-h0")));
+        Assert.Null(Record.Exception(() => guard.RequireOwn(SettingsOf(host), "raft-old-h0")));
     }
 
     [Theory]
@@ -105,7 +155,8 @@ public sealed class SecondJournalSpecs : IDisposable
 
     private string PathOf(string file) => Path.Combine(_folder, file).WithSlashes();
 
-    private GroupHosts Host(string journal, string plugin = Usual) => GroupHosts.Local($$"""
+    private GroupHosts Host(string journal, string plugin = Usual, string hocon = "") => GroupHosts.Local($$"""
+        {{hocon}}
         {{plugin}}.class = "{{typeof(SqliteJournal).FullName}}, Raft.Actors"
         {{plugin}}.connection-string = "Data Source={{PathOf(journal)}}"
         raft.snapshots.connection-string = "Data Source={{PathOf("snapshots.db")}}"
@@ -129,7 +180,7 @@ public sealed class SecondJournalSpecs : IDisposable
         using var patience = new CancellationTokenSource(GroupHosts.MaxWait);
         do
             await GroupHosts.Write(client);
-        while (await marks.Snapshot().WaitAsync(patience.Token) is null);
+        while (await marks.Snapshot().WaitAsync(patience.Token) is not { Snapshot: HighWaterMark { Position: > 1 } });
     }
 
     private async Task<int> Read(string group, string journal)
