@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Event;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
@@ -30,7 +29,11 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         BackgroundWork? work, (RaftClient? Through, TimeSpan Timeout)? ask, CancellationToken cancel)
     {
         await AwaitEnd(work, cancel).ConfigureAwait(false);
-        WarnOfOtherJournal();
+        // Only a warning, because a replica whose journal is lost for good must remain deletable.
+        if (JournalGuard.Of(system.Settings.Config, settings)?.IsOutOfReach(_owner) == true)
+            system.Log.Warning(
+                "The journal of group {0} is not in its place, so its deletion uses a second one. If a disk is not "
+                + "mounted, follow \"A second journal\" in data-folder.md, and then repeat the deletion", group);
         var records = new PluginRecords(system, settings, _owner);
         var (number, last) = await records.Last().ConfigureAwait(false);
         if (last is not ReplicaDeleted tombstone)
@@ -74,21 +77,6 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
             if (_time.GetElapsedTime(begun) > settings.SnapshotDeadline)
                 throw Refusal("a snapshot or a query of its stopped node still runs. Try again later");
             await Task.Delay(TimeSpan.FromMilliseconds(10), _time, cancel).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>It only warns, because a replica whose journal is lost for good must remain deletable.</summary>
-    private void WarnOfOtherJournal()
-    {
-        try
-        {
-            JournalGuard.Of(system.Settings.Config, settings)?.RequireOwn(settings, _owner);
-        }
-        catch (ConfigurationException other)
-        {
-            system.Log.Warning(
-                "The deletion of group {0} cannot reach its journal. If it comes back, repeat the deletion: {1}",
-                group, other.Message);
         }
     }
 

@@ -27,10 +27,7 @@ public record NodeSettings
     /// <summary>Whether autopilot manages the members. The settings then need to list only this node.</summary>
     internal bool HasAutopilot { get; init; }
 
-    /// <summary>
-    /// Whether an empty node takes part in a founding despite an <see cref="EmptyNodeCheck"/>, and whether a node
-    /// accepts a journal that it has never used.
-    /// </summary>
+    /// <summary>Whether an empty node takes part in a founding despite an <see cref="EmptyNodeCheck"/>.</summary>
     internal bool IgnoresOtherData { get; init; }
 
     /// <summary>The group's place if it is a shard, or null.</summary>

@@ -194,6 +194,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var report = await Change(_ => [], each: record => hasData |= StoredNode.ShowsHistory(record.Event))
             .ConfigureAwait(false);
         var (folder, set) = (StoredNodes.Of(system.Settings.Config, settings), plan.Shard?.Name);
+        if (folder?.Guard?.WhyNotOwn(plan.Id) is { } other)
+            throw new InvalidDataException(other);      // the node only looks empty
         var count = set is null ? 0 : await CountOf(set).ConfigureAwait(false);
         foreach (var step in plan.Steps(
             hasData, count, () => folder?.ListShards(set!).Exists(one => one.Kind == StoredKind.Data) != false))
@@ -205,6 +207,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                     break;
                 case RestoreStep.Mark:
                     folder?.BeginRestore(plan.Id, settings.Node);
+                    folder?.Guard?.Claim(new PluginRecords(system, settings, plan.Id).Journal, plan.Id);
                     if (plan.Members.IsAlone && set is not null)
                         await PlacementOf(set).MarkAlone(forgetsOthers: false).ConfigureAwait(false);
                     break;

@@ -113,7 +113,7 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
     {
         // This shard may have no data here. It would then create the journal that the others are missing.
         _files?.Guard?.RequireOwn(
-            settings, sharesJournal ? Enumerable.Range(0, shard.Count).Select(IdOf) : [IdOf(shard.Index)]);
+            sharesJournal ? Enumerable.Range(0, shard.Count).Select(IdOf) : [IdOf(shard.Index)]);
         if (settings.Replicas == 0)
             await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);

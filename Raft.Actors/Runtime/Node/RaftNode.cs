@@ -186,6 +186,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void StartDriver()
     {
         var stored = StoredNodes.Of(Context.System.Settings.Config, _setup.Settings);
+        stored?.Guard?.Claim(Journal, PersistenceId);
         var opened = DataOpened.Of(
             _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);
         Context.GetLogger().Info("{0}", opened);

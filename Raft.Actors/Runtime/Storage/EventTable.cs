@@ -166,6 +166,14 @@ internal sealed class EventTable : IDisposable
         Commit();
     }
 
+    /// <summary>A random number that stays with the file wherever it moves. The first call stores it.</summary>
+    public int Identify()
+    {
+        if (_file.ApplicationId() == 0)
+            _file.Run($"PRAGMA application_id = {Random.Shared.Next(1, int.MaxValue)}; PRAGMA wal_checkpoint(PASSIVE)");
+        return _file.ApplicationId();
+    }
+
     /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
     public bool Shrink(bool keepsRoom = true) => _file.Shrink(keepsRoom);
 

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Driver;
@@ -17,9 +18,11 @@ namespace Raft.Actors.Storage;
 /// <param name="events">The journal's table.</param>
 internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 {
-    private string Marker => snapshots.File + ".journal-elsewhere";
+    private readonly JournalNotes _notes = new(snapshots.File);
 
     private bool HasUsualPath => events.File == Path.Combine(Path.GetDirectoryName(snapshots.File)!, "journal.db");
+
+    private bool IsExempt => HasUsualPath && new FileInfo(events.File).LinkTarget is null && !_notes.AreKept;
 
     /// <summary>The guard of a node's journal, or null unless both of its plug-ins are ours and have files.</summary>
     public static JournalGuard? Of(Config all, NodeSettings settings) => StoredNodes.Of(all, settings)?.Guard;
@@ -30,7 +33,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     {
         var folder = StoredNodes.In(Path.GetDirectoryName(journal)!);
         if (folder.Files.Last() == journal && folder.Guard is { } guard && guard.IsMissedBy([]))
-            guard.WriteMarker();
+            guard._notes.Keep();
     }
 
     /// <summary>Call this before anything opens the journal, because that creates it.</summary>
@@ -47,16 +50,26 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 
     /// <summary>As <see cref="RequireFile"/>, and checks that the nodes have not used another journal.</summary>
     /// <exception cref="ConfigurationException">The file is missing, or is not theirs.</exception>
-    public void RequireOwn(NodeSettings settings, params IEnumerable<string> ids)
+    public void RequireOwn(params IEnumerable<string> ids)
     {
         RequireFile(ids);
-        if (HasUsualPath && new FileInfo(events.File).LinkTarget is null && !File.Exists(Marker))
-            return;
-        if (!settings.IgnoresOtherData && ids.FirstOrDefault(HasUsedAnother) is { } id)
-            throw new ConfigurationException(
-                $"{events.File} is not the journal that {id} has used, or it has been emptied. Mount the journal's "
-                + "disk, or correct its path. If both are right, see \"A second journal\" in data-folder.md");
-        WriteMarker();
+        if (ids.Select(WhyNotOwn).FirstOrDefault(why => why is not null) is { } refusal)
+            throw new ConfigurationException(refusal);
+    }
+
+    /// <summary>Why the journal is not the one that a node has used, with advice; or null.</summary>
+    public string? WhyNotOwn(string id) => IsExempt || !HasUsedAnother(id) ? null
+        : $"{events.File} is not the journal that {id} has used, or it has been emptied. Mount the journal's disk, "
+        + "or correct its path. If both are right, see \"A second journal\" in data-folder.md";
+
+    /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
+    public bool IsOutOfReach(string id) => IsMissedBy([id]) || WhyNotOwn(id) is not null;
+
+    /// <summary>Makes the journal a node's own. The plug-in does that before the caller's next write.</summary>
+    public void Claim(IActorRef journal, string id)
+    {
+        if (!IsExempt)
+            journal.Tell(new SqliteJournal.ClaimedBy(id, _notes));
     }
 
     private bool IsMissedBy(IEnumerable<string> ids)
@@ -77,38 +90,37 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 
     private bool HasUsedAnother(string id)
     {
+        var noted = _notes.Read(id);
         try
         {
-            using var store = snapshots.Open();
             using var journal = events.Open();
-            if (store is null)
+            var isOwn = noted is null
+                ? journal?.HighestNumberOf(id) > 0
+                : noted == JournalNotes.Any || noted == JournalNotes.TextOf(journal?.Identity() ?? 0);
+            if (isOwn)
                 return false;
-            var (highest, first) = (journal?.HighestNumberOf(id) ?? 0, journal?.BootstrapOf(id));
-            if (highest > 0 && first is null)
-                return false;                   // its snapshots have replaced the first events here
-            var (mark, snapshot) = (store.MarkOf(id), store.Records(id).FirstOrDefault() as LedgerSnapshot);
-            if ((snapshot?.Bootstrap.Incarnation ?? mark?.Incarnation) is not { } own || own == first?.Incarnation)
-                return false;
-            // A restore saves the snapshot of a new incarnation without an event, and leaves an older mark in place.
-            return snapshot is null || highest < store.HighestNumberOf(id)
-                || (highest == 0 && mark is { Position: > 0 } && mark.Incarnation == own);
+        }
+        catch (SqliteException)
+        {
+            return false;                       // the plug-in reports the damage
+        }
+
+        try
+        {
+            // A node without data loses nothing. Its note may be what the deletion of the databases has left.
+            using var store = snapshots.Open();
+            return store is not null && (HasWrittenEvents(store, id) || (noted is not null && store.Records(id).Any()));
         }
         catch (Exception e) when (e is SqliteException || SqliteFile.IsDamage(e))
         {
-            return false;                       // the plug-ins report or repair damage
+            // A damaged record still shows that this node has run, but a damaged file does not.
+            return noted is not null || e is not SqliteException;
         }
     }
 
-    private void WriteMarker()
-    {
-        try
-        {
-            if (!File.Exists(Marker))
-                DurableFile.Create(Marker);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The snapshot store reports a folder that it cannot write to, and the next start tries again.
-        }
-    }
+    /// <summary>A restore saves a snapshot without any event, and leaves an earlier disk's mark in place.</summary>
+    private static bool HasWrittenEvents(RecordTable.Reader store, string id) =>
+        store.HighestNumberOf(id) > 0
+        || (store.MarkOf(id) is { Position: > 0, LastLogIndex: > 0 } mark
+            && store.Records(id).OfType<LedgerSnapshot>().All(one => one.Bootstrap.Incarnation == mark.Incarnation));
 }

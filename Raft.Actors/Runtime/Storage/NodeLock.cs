@@ -50,7 +50,7 @@ internal sealed class NodeLock : IDisposable
         {
             var guard = JournalGuard.Of(system.Settings.Config, settings);
             if (starts)
-                guard?.RequireOwn(settings, node);
+                guard?.RequireOwn(node);
             else
                 guard?.RequireFile(node);
             return Take(system, journal, node);

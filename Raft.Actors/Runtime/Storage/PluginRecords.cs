@@ -15,7 +15,8 @@ namespace Raft.Actors.Storage;
 /// <param name="owner">The persistence id.</param>
 internal sealed class PluginRecords(ActorSystem system, NodeSettings settings, string owner)
 {
-    private IActorRef Journal =>
+    /// <summary>The journal plug-in.</summary>
+    public IActorRef Journal =>
         Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId);
 
     /// <summary>The highest number that an event has had, and that event unless it is deleted or damaged.</summary>

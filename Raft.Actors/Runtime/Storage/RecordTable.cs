@@ -121,9 +121,8 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         /// <summary>The changes of a node's members that an operator has forced.</summary>
         public IEnumerable<RaftEvent> Recoveries(string id) => Select<RaftEvent>(id, "manifest = 'RF'");
 
-        /// <summary>The first event of a node, unless a snapshot has replaced it.</summary>
-        public NodeBootstrapped? BootstrapOf(string id) =>
-            Select<NodeBootstrapped>(id, "sequence_nr = 1 AND manifest = 'NF'").FirstOrDefault();
+        /// <summary>The <see cref="EventTable.Identify">identity</see> of a journal, or 0.</summary>
+        public int Identity() => connection.ApplicationId();
 
         /// <summary>The mark of a node, or null.</summary>
         public HighWaterMark? MarkOf(string id) =>

@@ -172,6 +172,9 @@ internal static class SqliteFile
     /// <summary>The size of the file's pages.</summary>
     public static int PageBytes(this SqliteConnection connection) => (int)connection.Number("page_size");
 
+    /// <summary>The number in the file's header that SQLite leaves to the application. A new file has 0.</summary>
+    public static int ApplicationId(this SqliteConnection connection) => (int)connection.Number("application_id");
+
     /// <summary>
     /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,
     /// change the type of a value, or mark the file as read-only.

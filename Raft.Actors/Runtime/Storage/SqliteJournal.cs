@@ -72,6 +72,7 @@ public sealed class SqliteJournal : ActorBase
                 Store();                        // the actor may have stopped during its write
                 Forget(forget.PersistenceId, hasForgotten: false);
                 break;
+            case ClaimedBy claim: Note(claim); break;
             case ContinueForget forget: Forget(forget.PersistenceId, hasForgotten: true); break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
@@ -281,6 +282,25 @@ public sealed class SqliteJournal : ActorBase
         }
     }
 
+    private void Note(ClaimedBy claim)
+    {
+        try
+        {
+            if (claim.Notes.Read(claim.PersistenceId) == JournalNotes.Any)
+                Context.GetLogger().Warning(
+                    "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
+                    claim.PersistenceId, Events.File);
+            claim.Notes.Write(claim.PersistenceId, Events.Identify());
+        }
+        catch (Exception failure)
+        {
+            Close();
+            Context.GetLogger().Warning(
+                "{0} cannot record which journal it uses, so it may not recognize it at its next start. Check the "
+                + "disks: {1}", claim.PersistenceId, failure.Message);
+        }
+    }
+
     /// <summary>Sends the next events to an actor that starts, and continues later if there are more.</summary>
     private void Replay(ReplayMessages request)
     {
@@ -323,6 +343,9 @@ public sealed class SqliteJournal : ActorBase
 
     /// <summary>Makes the journal look as if a stopped actor had never used it.</summary>
     internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
+
+    /// <summary>Records that a node uses this journal.</summary>
+    internal sealed record ClaimedBy(string PersistenceId, JournalNotes Notes) : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.
     private sealed class StoreWaiting

@@ -44,6 +44,8 @@ public sealed class FileWritingSpecs
         ("/ImageFolder.cs", [.. Opens, .. Deletes]),
         // The archive backs no promise, and the audit log may lose its last lines.
         ("/ArchiveFolder.cs", [.. Opens, .. Deletes, .. Folders]), ("/AuditLog.cs", Opens),
+        // A start replaces a note that was lost.
+        ("/JournalNotes.cs", ["File::Write"]),
         // An old backup that returns is deleted again.
         ("/BackupFolder.cs", Deletes),
         // These files end with their process.

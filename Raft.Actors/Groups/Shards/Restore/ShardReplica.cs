@@ -71,7 +71,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         if (shard.Link.Members is null && !IsStopped && !shard.IsHeldByPlacement)
             return "it is still reading its disk, so try again when it has started";
         if (IsStopped && backupLevel != ReplicaRequest.NoBackup)
-            folder.Guard?.RequireOwn(shard.Settings, _id);      // its real journal would not fit the restored snapshot
+            folder.Guard?.RequireOwn(_id);      // its real journal would not fit the restored snapshot
         ReplicaCopy.CheckSpace(folder, _id);
         return backupLevel == ReplicaRequest.NoBackup ? null : WhyCannotOpen(MachineOf(shard), backupLevel);
     }

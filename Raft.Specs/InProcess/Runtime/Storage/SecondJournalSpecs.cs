@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors;
-using Raft.Actors.Client;
 using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
@@ -29,7 +28,7 @@ public sealed class SecondJournalSpecs : IDisposable
     {
         await Fill("old", file, plugin);
         File.Move(PathOf(file), PathOf("real.db"));
-        File.Delete(PathOf("snapshots.db.journal-elsewhere"));      // 0.6.0 wrote none
+        ForgetNotes();
 
         await using (var host = Host(file, plugin))
         {
@@ -57,17 +56,50 @@ public sealed class SecondJournalSpecs : IDisposable
         Assert.Equal((2, 2), (await Read("old", "journal.db"), await Read("new", "moved.db")));
     }
 
-    [Theory]
-    [InlineData("journal.db", "")]
-    [InlineData("other.db", "raft.ignore-other-data = on")]
-    public async Task An_emptied_journal_is_accepted_inside_the_folder_or_on_request(string file, string hocon)
+    [Fact]
+    public async Task An_emptied_journal_inside_the_folder_is_only_damaged()
     {
-        await Fill("old", file);
-        await File.WriteAllBytesAsync(PathOf(file), []);
+        await Fill("old", "journal.db");
+        await File.WriteAllBytesAsync(PathOf("journal.db"), []);
 
-        await using var host = Host(file, hocon: hocon);
+        Assert.Equal(1, await Read("old", "journal.db"));
+    }
 
-        Assert.Equal(1, await GroupHosts.Read(Start(host, "old").Client));
+    [Fact]
+    public async Task An_operator_can_let_a_node_accept_another_journal_once()
+    {
+        await Fill("old", "real.db");
+        await File.WriteAllBytesAsync(PathOf("second.db"), []);
+        await File.WriteAllTextAsync(PathOf("snapshots.db-journals/raft-old-h0"), "any\r\n");
+
+        Assert.Equal(1, await Read("old", "second.db"));
+        await AssertRefused("old", "real.db");
+    }
+
+    [Fact]
+    public async Task A_node_that_has_begun_again_refuses_its_former_journal()
+    {
+        await RunUntilMark("old", "real.db");
+        SqliteFile.Delete(PathOf("snapshots.db"));
+        await Fill("old", "second.db");
+
+        await AssertRefused("old", "real.db");
+        Assert.Equal(2, await Read("old", "second.db"));
+    }
+
+    [Fact]
+    public async Task A_restore_does_not_take_a_node_without_its_journal_for_empty()
+    {
+        await RunUntilMark("old", "real.db");
+        await using var host = Host("second.db");
+        var client = Start(host, "source").Client;
+        await GroupHosts.Write(client);
+        using var backup = await client.Backup(GroupHosts.MaxWait);
+
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(
+            () => new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Restore(backup, [host.MemberOf(0)]));
+
+        Assert.Contains("is not the journal that raft-old-h0 has used", refusal.Message);
     }
 
     [UnixFact]
@@ -101,8 +133,11 @@ public sealed class SecondJournalSpecs : IDisposable
             await new OfflineNode(host.Systems[0], "new", SettingsOf(host)).Restore(backup, [host.MemberOf(0)]);
         }
 
+        await AssertRefused("new", "second.db");
+        ForgetNotes();
         Assert.Equal(7, await Read("new", "real.db"));
         await RunUntilMark("new", "real.db");
+        ForgetNotes();
         await AssertRefused("new", "second.db");
         Assert.Equal(1, await Read("new", "real.db"));
     }
@@ -128,20 +163,22 @@ public sealed class SecondJournalSpecs : IDisposable
         var records = new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0");
         await records.DeleteEvents((await records.Last()).Number);
 
+        ForgetNotes();
         var guard = JournalGuard.Of(host.Systems[0].Settings.Config, SettingsOf(host))!;
 
-        Assert.Null(Record.Exception(() => guard.RequireOwn(SettingsOf(host), "raft-old-h0")));
+        Assert.Null(guard.WhyNotOwn("raft-old-h0"));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Without_a_snapshot_the_mark_tells_the_journals_apart(bool hasBegunInSecond)
+    public async Task Without_a_note_even_a_damaged_mark_shows_that_a_node_has_run(bool isDamaged)
     {
-        await Fill("old", "real.db");
-        await RunUntilMark(hasBegunInSecond ? "new" : "other", "second.db");
-        Execute("snapshots.db", "DELETE FROM snapshot WHERE manifest = 'HW'");
         await RunUntilMark("new", "real.db");
+        await File.WriteAllBytesAsync(PathOf("second.db"), []);
+        ForgetNotes();
+        if (isDamaged)
+            DiskNode.FlipInRow(PathOf("snapshots.db"), "snapshot", 1);
 
         await AssertRefused("new", "second.db");
         Assert.Equal(1, await Read("new", "real.db"));
@@ -180,7 +217,8 @@ public sealed class SecondJournalSpecs : IDisposable
         using var patience = new CancellationTokenSource(GroupHosts.MaxWait);
         do
             await GroupHosts.Write(client);
-        while (await marks.Snapshot().WaitAsync(patience.Token) is not { Snapshot: HighWaterMark { Position: > 1 } });
+        while (await marks.Snapshot().WaitAsync(patience.Token)
+            is not { Snapshot: HighWaterMark { LastLogIndex: > 0, Position: > 1 } });
     }
 
     private async Task<int> Read(string group, string journal)
@@ -197,9 +235,6 @@ public sealed class SecondJournalSpecs : IDisposable
         Assert.Contains($"{journal} is not the journal that raft-{group}-h0 has used", failure.Message);
     }
 
-    private void Execute(string file, string sql)
-    {
-        using var connection = DiskNode.Open(PathOf(file));
-        connection.Run(sql);
-    }
+    /// <summary>Leaves the folder as 0.6.0 did.</summary>
+    private void ForgetNotes() => DurableFile.DeleteFolder(PathOf("snapshots.db-journals"));
 }
