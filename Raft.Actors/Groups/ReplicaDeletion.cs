@@ -29,8 +29,10 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         BackgroundWork? work, (RaftClient? Through, TimeSpan Timeout)? ask, CancellationToken cancel)
     {
         await AwaitEnd(work, cancel).ConfigureAwait(false);
+        var guard = JournalGuard.Of(system.Settings.Config, settings);
+        guard?.BeforeCreation();
         // Only a warning, because a replica whose journal is lost for good must remain deletable.
-        if (JournalGuard.Of(system.Settings.Config, settings)?.IsOutOfReach(_owner) == true)
+        if (guard?.IsOutOfReach(_owner) == true)
             system.Log.Warning(
                 "The journal of group {0} is not in its place, so its deletion uses a second one. If a disk is not "
                 + "mounted, follow \"A second journal\" in data-folder.md, and then repeat the deletion", group);

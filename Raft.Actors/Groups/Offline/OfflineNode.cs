@@ -125,7 +125,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged, or the log has no command at this index.
     /// </exception>
     public Task<JournalReport> Skip(long index, string note) =>
-        Change(ledger => [RecoveryEvents.Skip(ledger.Log, index, note)]);
+        Append(ledger => RecoveryEvents.Skip(ledger.Log, index, note));
 
     /// <summary>
     /// Gives the members of a stopped cluster new addresses. The node keeps its data and its membership. Do this on all
@@ -137,7 +137,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged, or the node is in no cluster, or one of the members is not in it.
     /// </exception>
     public Task<JournalReport> Move(IReadOnlyList<Member> members, string note) =>
-        Change(ledger => [RecoveryEvents.Move(ledger, members, note)]);
+        Append(ledger => RecoveryEvents.Move(ledger, members, note));
 
     /// <summary>
     /// Restores a backup into this node's empty data folder. Start the other members with empty folders: the group
@@ -194,8 +194,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var report = await Change(_ => [], each: record => hasData |= StoredNode.ShowsHistory(record.Event))
             .ConfigureAwait(false);
         var (folder, set) = (StoredNodes.Of(system.Settings.Config, settings), plan.Shard?.Name);
-        if (folder?.Guard?.WhyNotOwn(plan.Id) is { } other)
-            throw new InvalidDataException(other);      // the node only looks empty
+        RequireOwnJournal();                    // otherwise the node only looks empty
         var count = set is null ? 0 : await CountOf(set).ConfigureAwait(false);
         foreach (var step in plan.Steps(
             hasData, count, () => folder?.ListShards(set!).Exists(one => one.Kind == StoredKind.Data) != false))
@@ -314,6 +313,20 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         if (plan.IsAlone && shard is { Count: > 0 })
             await PlacementOf(shard.Name).MarkAlone(forgetsOthers: true).ConfigureAwait(false);
         return report;
+    }
+
+    private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
+    {
+        RequireOwnJournal();
+        return [next(ledger)];
+    });
+
+    /// <summary>Only a recovery may continue with another journal.</summary>
+    private void RequireOwnJournal()
+    {
+        var guard = JournalGuard.Of(system.Settings.Config, settings);
+        if (guard?.WhyNotOwn(RaftNode.NameOnDisk(group, settings.Node)) is { } other)
+            throw new InvalidDataException(other);
     }
 
     /// <summary>Writes to a journal that is readable to its end.</summary>

@@ -76,6 +76,9 @@ internal sealed class EventTable : IDisposable
     /// <summary>Whether the transactions since the last checkpoint have filled the write-ahead log.</summary>
     public bool NeedsCheckpoint => (long)WrittenPages(reset: false) * _pageBytes >= CheckpointBytes;
 
+    /// <summary>A random number that stays with the file wherever it moves, or 0.</summary>
+    public int Identity => _file.ApplicationId();
+
     /// <summary>Starts a transaction. It takes the write lock at once, so that it cannot lack it later.</summary>
     public void Begin() => Step(ref _begin, "BEGIN IMMEDIATE");
 
@@ -166,13 +169,9 @@ internal sealed class EventTable : IDisposable
         Commit();
     }
 
-    /// <summary>A random number that stays with the file wherever it moves. The first call stores it.</summary>
-    public int Identify()
-    {
-        if (_file.ApplicationId() == 0)
-            _file.Run($"PRAGMA application_id = {Random.Shared.Next(1, int.MaxValue)}; PRAGMA wal_checkpoint(PASSIVE)");
-        return _file.ApplicationId();
-    }
+    /// <summary>Stores a new <see cref="Identity"/>, in the database itself and not only in its log.</summary>
+    public void CreateIdentity() =>
+        _file.Run($"PRAGMA application_id = {Random.Shared.Next(1, int.MaxValue)}; PRAGMA wal_checkpoint(PASSIVE)");
 
     /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
     public bool Shrink(bool keepsRoom = true) => _file.Shrink(keepsRoom);

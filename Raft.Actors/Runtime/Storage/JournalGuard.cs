@@ -22,18 +22,34 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 
     private bool HasUsualPath => events.File == Path.Combine(Path.GetDirectoryName(snapshots.File)!, "journal.db");
 
-    private bool IsExempt => HasUsualPath && new FileInfo(events.File).LinkTarget is null && !_notes.AreKept;
+    private bool IsExempt => Path.GetDirectoryName(events.File) == Path.GetDirectoryName(snapshots.File)
+        && new FileInfo(events.File).LinkTarget is null && !_notes.AreKept;
 
     /// <summary>The guard of a node's journal, or null unless both of its plug-ins are ours and have files.</summary>
     public static JournalGuard? Of(Config all, NodeSettings settings) => StoredNodes.Of(all, settings)?.Guard;
 
-    /// <summary>Ends the exemption of a folder whose journal has been taken out, before a new one is created.</summary>
+    /// <summary>Calls <see cref="BeforeCreation"/> for a folder with the usual files.</summary>
     /// <param name="journal">The full path of the file that a plug-in is about to open.</param>
     public static void BeforeOpening(string journal)
     {
         var folder = StoredNodes.In(Path.GetDirectoryName(journal)!);
-        if (folder.Files.Last() == journal && folder.Guard is { } guard && guard.IsMissedBy([]))
-            guard._notes.Keep();
+        if (folder.Files.Last() == journal)
+            folder.Guard!.BeforeCreation();
+    }
+
+    /// <summary>Ends the exemption if a journal is about to be created, although nodes have run here.</summary>
+    /// <exception cref="ConfigurationException">The folder cannot be changed.</exception>
+    public void BeforeCreation()
+    {
+        try
+        {
+            if (IsMissingDespite(table => table.HasNodes()))
+                _notes.Keep();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"the folder of {snapshots.File} must be writable: {e.Message}", e);
+        }
     }
 
     /// <summary>Call this before anything opens the journal, because that creates it.</summary>
@@ -46,6 +62,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
                 + "mount that first. If it is lost, move the data folder aside, and add the node again with an empty "
                 + "one. If no member has its journal, restore a backup. For a single group you can instead create an "
                 + "empty file in its place, and use raft recover");
+        BeforeCreation();
     }
 
     /// <summary>As <see cref="RequireFile"/>, and checks that the nodes have not used another journal.</summary>
@@ -60,7 +77,8 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>Why the journal is not the one that a node has used, with advice; or null.</summary>
     public string? WhyNotOwn(string id) => IsExempt || !HasUsedAnother(id) ? null
         : $"{events.File} is not the journal that {id} has used, or it has been emptied. Mount the journal's disk, "
-        + "or correct its path. If both are right, see \"A second journal\" in data-folder.md";
+        + "or correct its path. If both are right, see \"A second journal\" in data-folder.md. The node's note is "
+        + _notes.FileOf(id);
 
     /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
     public bool IsOutOfReach(string id) => IsMissedBy([id]) || WhyNotOwn(id) is not null;
@@ -69,18 +87,37 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     public void Claim(IActorRef journal, string id)
     {
         if (!IsExempt)
-            journal.Tell(new SqliteJournal.ClaimedBy(id, _notes));
+            journal.Tell(new SqliteJournal.ClaimedBy(id, this));
     }
 
-    private bool IsMissedBy(IEnumerable<string> ids)
+    /// <summary>Carries out a claim, on the plug-in's thread. Returns whether an operator has asked for it.</summary>
+    public bool Note(string id, EventTable journal)
+    {
+        var wasAsked = _notes.Read(id) == JournalNotes.Any;
+        if (journal.Identity == 0)
+        {
+            // The other nodes that would accept this file now must still do so once it has an identity.
+            foreach (var other in _notes.Ids.Where(one => _notes.Read(one) != JournalNotes.Any && !HasUsedAnother(one)))
+                _notes.Delete(other);
+            journal.CreateIdentity();
+        }
+
+        _notes.Write(id, journal.Identity);
+        return wasAsked;
+    }
+
+    /// <summary>A new node would create the file for all. Only with other paths can each have its own.</summary>
+    private bool IsMissedBy(IEnumerable<string> ids) =>
+        IsMissingDespite(table => HasUsualPath ? table.HasNodes() : ids.Any(id => table.BytesOf(id) > 0));
+
+    private bool IsMissingDespite(Func<RecordTable.Reader, bool> hasData)
     {
         if (OpenedFile.Exists(events.File))
             return false;
         try
         {
-            // A new node would create the file for all. Only with other paths can the others have their own journals.
             using var table = snapshots.Open();
-            return table is not null && (HasUsualPath ? table.HasNodes() : ids.Any(id => table.BytesOf(id) > 0));
+            return table is not null && hasData(table);
         }
         catch (SqliteException)
         {
@@ -90,26 +127,29 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 
     private bool HasUsedAnother(string id)
     {
-        var noted = _notes.Read(id);
+        (int Identity, long Highest) found;
         try
         {
             using var journal = events.Open();
-            var isOwn = noted is null
-                ? journal?.HighestNumberOf(id) > 0
-                : noted == JournalNotes.Any || noted == JournalNotes.TextOf(journal?.Identity() ?? 0);
-            if (isOwn)
-                return false;
+            found = journal is null ? default : (journal.Identity(), journal.HighestNumberOf(id));
         }
         catch (SqliteException)
         {
             return false;                       // the plug-in reports the damage
         }
 
+        var noted = _notes.Read(id);            // after the identity, because Note changes them in the other order
+        if (noted == JournalNotes.Any || noted == JournalNotes.TextOf(found.Identity)
+            || (noted is null && found.Highest > 0))
+            return false;
         try
         {
+            // A file without an identity may come from a rollback, so it only has to reach the node's last event.
             // A node without data loses nothing. Its note may be what the deletion of the databases has left.
             using var store = snapshots.Open();
-            return store is not null && (HasWrittenEvents(store, id) || (noted is not null && store.Records(id).Any()));
+            return store is not null && (found.Identity == 0 || noted is null
+                ? LastEventOf(store, id) > found.Highest
+                : LastEventOf(store, id) > 0 || store.Records(id).Any());
         }
         catch (Exception e) when (e is SqliteException || SqliteFile.IsDamage(e))
         {
@@ -119,8 +159,10 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     }
 
     /// <summary>A restore saves a snapshot without any event, and leaves an earlier disk's mark in place.</summary>
-    private static bool HasWrittenEvents(RecordTable.Reader store, string id) =>
-        store.HighestNumberOf(id) > 0
-        || (store.MarkOf(id) is { Position: > 0, LastLogIndex: > 0 } mark
-            && store.Records(id).OfType<LedgerSnapshot>().All(one => one.Bootstrap.Incarnation == mark.Incarnation));
+    private static long LastEventOf(RecordTable.Reader store, string id) => Math.Max(
+        store.HighestNumberOf(id),
+        store.MarkOf(id) is { LastLogIndex: > 0 } mark
+        && store.Records(id).OfType<LedgerSnapshot>().All(one => one.Bootstrap.Incarnation == mark.Incarnation)
+            ? mark.Position
+            : 0);
 }

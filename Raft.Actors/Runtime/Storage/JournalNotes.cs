@@ -17,6 +17,9 @@ internal sealed class JournalNotes(string snapshots)
     /// <summary>Whether the nodes of these snapshots keep notes.</summary>
     public bool AreKept => Directory.Exists(Folder);
 
+    /// <summary>The nodes that have a note.</summary>
+    public List<string> Ids => AreKept ? [.. new DirectoryInfo(Folder).GetFiles().Select(file => file.Name)] : [];
+
     public static string TextOf(int identity) => identity.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Makes all nodes of these snapshots keep notes.</summary>
@@ -55,5 +58,7 @@ internal sealed class JournalNotes(string snapshots)
             DurableFile.Write(FileOf(id), Encoding.UTF8.GetBytes(TextOf(identity)));
     }
 
-    private string FileOf(string id) => Path.Combine(Folder, id);
+    public void Delete(string id) => DurableFile.Delete(FileOf(id));
+
+    public string FileOf(string id) => Path.Combine(Folder, id);
 }

@@ -121,7 +121,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         /// <summary>The changes of a node's members that an operator has forced.</summary>
         public IEnumerable<RaftEvent> Recoveries(string id) => Select<RaftEvent>(id, "manifest = 'RF'");
 
-        /// <summary>The <see cref="EventTable.Identify">identity</see> of a journal, or 0.</summary>
+        /// <summary>The <see cref="EventTable.Identity"/> of a journal, or 0.</summary>
         public int Identity() => connection.ApplicationId();
 
         /// <summary>The mark of a node, or null.</summary>

@@ -286,11 +286,10 @@ public sealed class SqliteJournal : ActorBase
     {
         try
         {
-            if (claim.Notes.Read(claim.PersistenceId) == JournalNotes.Any)
+            if (claim.Guard.Note(claim.PersistenceId, Events))
                 Context.GetLogger().Warning(
                     "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
                     claim.PersistenceId, Events.File);
-            claim.Notes.Write(claim.PersistenceId, Events.Identify());
         }
         catch (Exception failure)
         {
@@ -345,7 +344,7 @@ public sealed class SqliteJournal : ActorBase
     internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
 
     /// <summary>Records that a node uses this journal.</summary>
-    internal sealed record ClaimedBy(string PersistenceId, JournalNotes Notes) : INoSerializationVerificationNeeded;
+    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard) : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.
     private sealed class StoreWaiting

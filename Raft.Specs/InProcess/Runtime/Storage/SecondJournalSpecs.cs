@@ -18,16 +18,19 @@ public sealed class SecondJournalSpecs : IDisposable
 
     private readonly TempFolder _folder = TempFolder.Create("second-journal");
 
+    public SecondJournalSpecs() => Directory.CreateDirectory(PathOf("disk"));
+
     public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("group", "other.db", Usual)]
-    [InlineData("deletion", "journal.db", Usual)]
-    [InlineData("actor", "other.db", Own)]
+    [InlineData("deletion", "other.db", Usual)]
+    [InlineData("actor", "journal.db", Usual)]
+    [InlineData("actor", "disk/other.db", Own)]
     public async Task A_node_refuses_it_and_has_all_writes_after_the_mount(string creator, string file, string plugin)
     {
         await Fill("old", file, plugin);
-        File.Move(PathOf(file), PathOf("real.db"));
+        File.Move(PathOf(file), PathOf("disk/real.db"));
         ForgetNotes();
 
         await using (var host = Host(file, plugin))
@@ -42,56 +45,70 @@ public sealed class SecondJournalSpecs : IDisposable
         }
 
         await AssertRefused("old", file);
-        Assert.Equal(2, await Read("old", "real.db"));
+        Assert.Equal(2, await Read("old", "disk/real.db"));
     }
 
     [Fact]
     public async Task Groups_with_separate_journals_start_from_their_own_even_after_a_move()
     {
         await Fill("old", "journal.db");
-        await Fill("new", "second.db");
-        File.Move(PathOf("second.db"), PathOf("moved.db"));
+        await Fill("new", "disk/second.db");
+        File.Move(PathOf("disk/second.db"), PathOf("disk/moved.db"));
 
         await AssertRefused("new", "journal.db");
-        Assert.Equal((2, 2), (await Read("old", "journal.db"), await Read("new", "moved.db")));
+        Assert.Equal((2, 2), (await Read("old", "journal.db"), await Read("new", "disk/moved.db")));
+    }
+
+    [Theory]
+    [InlineData("journal.db")]
+    [InlineData("bank-journal.db")]
+    public async Task An_emptied_journal_inside_the_folder_is_only_damaged(string file)
+    {
+        await Fill("old", file);
+        await File.WriteAllBytesAsync(PathOf(file), []);
+
+        Assert.Equal(1, await Read("old", file));
     }
 
     [Fact]
-    public async Task An_emptied_journal_inside_the_folder_is_only_damaged()
+    public async Task All_groups_accept_a_whole_journal_that_an_earlier_version_has_made()
     {
-        await Fill("old", "journal.db");
-        await File.WriteAllBytesAsync(PathOf("journal.db"), []);
+        await Fill("old", "disk/real.db");
+        await Fill("new", "disk/real.db");
+        using (var file = DiskNode.Open(PathOf("disk/real.db")))
+            file.Run("PRAGMA application_id = 0");
 
-        Assert.Equal(1, await Read("old", "journal.db"));
+        Assert.Equal((2, 2), (await Read("old", "disk/real.db"), await Read("new", "disk/real.db")));
     }
 
     [Fact]
     public async Task An_operator_can_let_a_node_accept_another_journal_once()
     {
-        await Fill("old", "real.db");
-        await File.WriteAllBytesAsync(PathOf("second.db"), []);
+        await Fill("old", "disk/real.db");
+        await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
         await File.WriteAllTextAsync(PathOf("snapshots.db-journals/raft-old-h0"), "any\r\n");
 
-        Assert.Equal(1, await Read("old", "second.db"));
-        await AssertRefused("old", "real.db");
+        Assert.Equal(1, await Read("old", "disk/second.db"));
+        await AssertRefused("old", "disk/real.db");
     }
 
     [Fact]
     public async Task A_node_that_has_begun_again_refuses_its_former_journal()
     {
-        await RunUntilMark("old", "real.db");
+        await RunUntilMark("old", "disk/real.db");
         SqliteFile.Delete(PathOf("snapshots.db"));
-        await Fill("old", "second.db");
+        await Fill("other", "disk/second.db");
+        await Fill("old", "disk/second.db");
 
-        await AssertRefused("old", "real.db");
-        Assert.Equal(2, await Read("old", "second.db"));
+        await AssertRefused("old", "disk/real.db");
+        Assert.Equal(2, await Read("old", "disk/second.db"));
     }
 
     [Fact]
     public async Task A_restore_does_not_take_a_node_without_its_journal_for_empty()
     {
-        await RunUntilMark("old", "real.db");
-        await using var host = Host("second.db");
+        await RunUntilMark("old", "disk/real.db");
+        await using var host = Host("disk/second.db");
         var client = Start(host, "source").Client;
         await GroupHosts.Write(client);
         using var backup = await client.Backup(GroupHosts.MaxWait);
@@ -111,7 +128,12 @@ public sealed class SecondJournalSpecs : IDisposable
         await AssertRefused("old", "journal.db");
 
         await using (var host = Host("journal.db"))
-            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+        {
+            var node = new OfflineNode(host.Systems[0], "old", SettingsOf(host));
+            var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => node.Move([host.MemberOf(0)], "a spec"));
+            Assert.Contains("is not the journal", refusal.Message);
+            await node.Recover([host.MemberOf(0)], "a spec");
+        }
 
         Assert.Equal(1, await Read("old", "journal.db"));
     }
@@ -121,8 +143,8 @@ public sealed class SecondJournalSpecs : IDisposable
     [InlineData(true)]
     public async Task A_restored_node_starts_and_then_refuses_another_journal(bool hasStartedEmpty)
     {
-        await Fill("old", "second.db");
-        await using (var host = Host("real.db"))
+        await Fill("old", "disk/second.db");
+        await using (var host = Host("disk/real.db"))
         {
             var client = Start(host, "source").Client;
             await GroupHosts.Write(client, 7);
@@ -133,20 +155,20 @@ public sealed class SecondJournalSpecs : IDisposable
             await new OfflineNode(host.Systems[0], "new", SettingsOf(host)).Restore(backup, [host.MemberOf(0)]);
         }
 
-        await AssertRefused("new", "second.db");
+        await AssertRefused("new", "disk/second.db");
         ForgetNotes();
-        Assert.Equal(7, await Read("new", "real.db"));
-        await RunUntilMark("new", "real.db");
+        Assert.Equal(7, await Read("new", "disk/real.db"));
+        await RunUntilMark("new", "disk/real.db");
         ForgetNotes();
-        await AssertRefused("new", "second.db");
-        Assert.Equal(1, await Read("new", "real.db"));
+        await AssertRefused("new", "disk/second.db");
+        Assert.Equal(1, await Read("new", "disk/real.db"));
     }
 
     [Fact]
     public async Task A_deletion_warns_that_it_cannot_reach_the_journal()
     {
-        await Fill("old", "real.db");
-        await using var host = Host("second.db", hocon: "akka { loglevel = WARNING, loggers = [] }");
+        await Fill("old", "disk/real.db");
+        await using var host = Host("disk/second.db", hocon: "akka { loglevel = WARNING, loggers = [] }");
         using var log = Inbox.Create(host.Systems[0]);
         host.Systems[0].EventStream.Subscribe(log.Receiver, typeof(Akka.Event.Warning));
 
@@ -158,8 +180,8 @@ public sealed class SecondJournalSpecs : IDisposable
     [Fact]
     public async Task A_journal_is_still_its_own_when_a_snapshot_has_replaced_all_events()
     {
-        await Fill("old", "real.db");
-        await using var host = Host("real.db");
+        await Fill("old", "disk/real.db");
+        await using var host = Host("disk/real.db");
         var records = new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0");
         await records.DeleteEvents((await records.Last()).Number);
 
@@ -174,14 +196,14 @@ public sealed class SecondJournalSpecs : IDisposable
     [InlineData(true)]
     public async Task Without_a_note_even_a_damaged_mark_shows_that_a_node_has_run(bool isDamaged)
     {
-        await RunUntilMark("new", "real.db");
-        await File.WriteAllBytesAsync(PathOf("second.db"), []);
+        await RunUntilMark("new", "disk/real.db");
+        await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
         ForgetNotes();
         if (isDamaged)
             DiskNode.FlipInRow(PathOf("snapshots.db"), "snapshot", 1);
 
-        await AssertRefused("new", "second.db");
-        Assert.Equal(1, await Read("new", "real.db"));
+        await AssertRefused("new", "disk/second.db");
+        Assert.Equal(1, await Read("new", "disk/real.db"));
     }
 
     private static RaftSettings SettingsOf(GroupHosts host, string plugin = Usual) =>
@@ -232,7 +254,7 @@ public sealed class SecondJournalSpecs : IDisposable
         await using var host = Host(journal);
         var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(
             () => Start(host, group).Stopped.WaitAsync(GroupHosts.MaxWait));
-        Assert.Contains($"{journal} is not the journal that raft-{group}-h0 has used", failure.Message);
+        Assert.Contains($"is not the journal that raft-{group}-h0 has used", failure.Message);
     }
 
     /// <summary>Leaves the folder as 0.6.0 did.</summary>
