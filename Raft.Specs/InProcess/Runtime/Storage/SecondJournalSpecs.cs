@@ -95,6 +95,7 @@ public sealed class SecondJournalSpecs : IDisposable
     [Fact]
     public async Task A_node_that_has_begun_again_refuses_its_former_journal()
     {
+        await RunUntilMark("other", "disk/second.db");
         await RunUntilMark("old", "disk/real.db");
         SqliteFile.Delete(PathOf("snapshots.db"));
         await Fill("other", "disk/second.db");

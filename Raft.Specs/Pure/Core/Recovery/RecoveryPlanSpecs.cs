@@ -24,7 +24,7 @@ public sealed class RecoveryPlanSpecs
 
     [Theory]
     [InlineData(1, 1, "differs from the majority at index 1")]
-    [InlineData(5, 0, "the journal has lost its last entries")]
+    [InlineData(5, 0, "the journal has lost its last entries.* check that the disk is mounted")]
     public void A_suspect_replica_is_recovered_only_by_its_own_name(long lastIndex, long divergedAt, string risk)
     {
         var mark = new HighWaterMark(Disk, 0, 1, 7, null, 7, lastIndex) { DivergedAt = divergedAt };
@@ -32,7 +32,7 @@ public sealed class RecoveryPlanSpecs
         var (named, numbered) = (Judge(OfGroup, Data(Members), mark), Judge(OfSome, Data(Members), mark));
 
         Assert.NotNull(named.Next);
-        Assert.Contains(risk, Assert.Single(named.Warnings));
+        Assert.Matches(risk, Assert.Single(named.Warnings));
         Assert.Null(numbered.Next);
         Assert.Matches($"^{risk}.* use --group bank-2$", numbered.Finding.Text);
         Assert.False(OfSome.IsDone(numbered, [numbered], wasPicked: false));
