@@ -120,11 +120,12 @@ internal sealed class JournalEditor : UntypedPersistentActor
     private void Claim()
     {
         var guard = JournalGuard.Of(Context.System.Settings.Config, _job.Settings);
-        if (guard?.WhyNotOwn(PersistenceId) is not null)
+        var isAnother = guard?.WhyNotOwn(PersistenceId) is not null;
+        if (isAnother)
             Context.GetLogger().Warning(
                 "{0} continues with another journal than before, without the writes that only the former one has. "
                 + "It will refuse that one if its disk is mounted later", PersistenceId);
-        guard?.Claim(Journal, PersistenceId);
+        guard?.Claim(Journal, PersistenceId, isAnother);
     }
 
     private void Finish() => _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, null));

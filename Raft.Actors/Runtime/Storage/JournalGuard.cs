@@ -11,12 +11,14 @@ namespace Raft.Actors.Storage;
 /// last entries for lost, and if all voters do so, they go on without them.
 /// </summary>
 /// <remarks>
-/// Whoever uses the plug-in meanwhile creates a second journal, so a node also checks that it has found its own. Only
-/// a folder that has always had its journal inside is exempt: there the file is damaged, and the leader repairs it.
+/// Whoever uses the plug-in meanwhile creates a second journal, and an old copy may lie under the mount point. So a
+/// node also checks that it has found its own: this class reads the files, and <see cref="JournalEvidence"/> decides.
+/// Only a folder that has always had its journal inside is exempt: there the file is damaged, and a leader repairs it.
 /// </remarks>
 /// <param name="snapshots">The table of the snapshots and marks.</param>
 /// <param name="events">The journal's table.</param>
-internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
+/// <param name="all">The configuration of the actor system, which may have other journals.</param>
+internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Config all)
 {
     private readonly JournalNotes _notes = new(snapshots.File);
 
@@ -28,13 +30,18 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>The guard of a node's journal, or null unless both of its plug-ins are ours and have files.</summary>
     public static JournalGuard? Of(Config all, NodeSettings settings) => StoredNodes.Of(all, settings)?.Guard;
 
-    /// <summary>Calls <see cref="BeforeCreation"/> for a folder with the usual files.</summary>
+    /// <summary>Calls <see cref="BeforeCreation"/> for the snapshots in the folder of a journal.</summary>
     /// <param name="journal">The full path of the file that a plug-in is about to open.</param>
-    public static void BeforeOpening(string journal)
+    /// <param name="all">The configuration of its actor system.</param>
+    public static void BeforeOpening(string journal, Config all)
     {
-        var folder = StoredNodes.In(Path.GetDirectoryName(journal)!);
-        if (folder.Files.Last() == journal)
-            folder.Guard!.BeforeCreation();
+        if (OpenedFile.Exists(journal))
+            return;
+        var folder = Path.GetDirectoryName(journal)!;
+        var stores = ConfiguredTables.Of(all).Snapshots.Where(store => Path.GetDirectoryName(store.File) == folder)
+            .Append(RecordTable.OfSnapshots(Path.Combine(folder, "snapshots.db"), Config.Empty));
+        foreach (var store in stores.Distinct())
+            new JournalGuard(store, RecordTable.OfEvents(journal, Config.Empty), all).BeforeCreation();
     }
 
     /// <summary>Ends the exemption if a journal is about to be created, although nodes have run here.</summary>
@@ -75,35 +82,53 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     }
 
     /// <summary>Why the journal is not the one that a node has used, with advice; or null.</summary>
-    public string? WhyNotOwn(string id) => IsExempt || !HasUsedAnother(id) ? null
-        : $"{events.File} is not the journal that {id} has used, or it has been emptied. Mount the journal's disk, "
-        + "or correct its path. If both are right, see \"A second journal\" in data-folder.md. The node's note is "
-        + _notes.FileOf(id);
+    public string? WhyNotOwn(string id)
+    {
+        var isExempt = IsExempt;
+        if (!isExempt && !HasUsedAnother(id))
+            return null;
+        var elsewhere = AdviceOnOtherPlugin(id);
+        return isExempt && elsewhere is null ? null
+            : $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has been "
+            + $"emptied. {elsewhere ?? "Mount the journal's disk, or correct its path. If both are right"}, see "
+            + $"\"A second journal\" in data-folder.md. The node's note is {_notes.FileOf(id)}";
+    }
 
     /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
     public bool IsOutOfReach(string id) => IsMissedBy([id]) || WhyNotOwn(id) is not null;
 
+    /// <summary>Whether a node has a readable note.</summary>
+    public bool HasNote(string id) => _notes.Read(id) is not null;
+
     /// <summary>Makes the journal a node's own. The plug-in does that before the caller's next write.</summary>
-    public void Claim(IActorRef journal, string id)
+    /// <param name="journal">The plug-in.</param>
+    /// <param name="id">The node.</param>
+    /// <param name="isAnother">Whether the node would refuse this journal.</param>
+    public void Claim(IActorRef journal, string id, bool isAnother = false)
     {
-        if (!IsExempt)
-            journal.Tell(new SqliteJournal.ClaimedBy(id, this));
+        if (isAnother || !IsExempt)
+            journal.Tell(new SqliteJournal.ClaimedBy(id, this, isAnother));
     }
 
-    /// <summary>Carries out a claim, on the plug-in's thread. Returns whether an operator has asked for it.</summary>
-    public bool Note(string id, EventTable journal)
+    /// <summary>Carries out a claim, on the plug-in's thread. Returns whether the note has asked for it.</summary>
+    public bool Note(string id, EventTable journal, bool isAnother)
     {
-        var wasAsked = _notes.Read(id) == JournalNotes.Any;
-        if (journal.Identity == 0)
+        var note = _notes.Read(id);
+        if (note?.Stamp?.IsSameFile(journal.Stamp) == true)
+            return false;
+        if (journal.Stamp.Identity == 0)
         {
             // The other nodes that would accept this file now must still do so once it has an identity.
-            foreach (var other in _notes.Ids.Where(one => _notes.Read(one) != JournalNotes.Any && !HasUsedAnother(one)))
+            foreach (var other in _notes.Ids.Where(one => _notes.Read(one)?.TakesAny != true && !HasUsedAnother(one)))
                 _notes.Delete(other);
             journal.CreateIdentity();
         }
 
-        _notes.Write(id, journal.Identity);
-        return wasAsked;
+        // The former journal may be a longer copy of this one. Its events must never meet the snapshots that follow.
+        if (isAnother || note?.TakesAny == true)
+            journal.OutdateCopies();
+        _notes.Write(id, journal.Stamp);
+        return note?.TakesAny == true;
     }
 
     /// <summary>A new node would create the file for all. Only with other paths can each have its own.</summary>
@@ -125,41 +150,54 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
     }
 
-    private bool HasUsedAnother(string id)
+    private bool HasUsedAnother(string id) => EvidenceIn(events, id)?.IsAnother == true;
+
+    /// <summary>Finds the journal of a node that has the wrong plug-in. Returns the advice, or null.</summary>
+    private string? AdviceOnOtherPlugin(string id)
     {
-        (int Identity, long Highest) found;
+        var others = ConfiguredTables.Of(all).Journals.FindAll(one => one.Table.File != events.File);
+        if (others is [] || EvidenceIn(events, id) is not { IsShort: true })
+            return null;
+        return others.Where(one => EvidenceIn(one.Table, id) is { IsAnother: false, Highest: > 0 })
+            .Select(one => $"Its events are in {one.Table.File}, so set its journal plug-in to {one.Plugin}. Otherwise")
+            .FirstOrDefault();
+    }
+
+    /// <summary>Null if an operator lets the node take any journal, or if the plug-in will report damage.</summary>
+    private JournalEvidence? EvidenceIn(RecordTable table, string id)
+    {
+        // The node may be running. It writes an event before its mark, and Note deletes notes before it sets an
+        // identity, so this reads each pair in the other order.
+        var last = LastEventOf(id);
         try
         {
-            using var journal = events.Open();
-            found = journal is null ? default : (journal.Identity(), journal.HighestNumberOf(id));
+            using var journal = table.Open();
+            var (stamp, highest) = (journal?.Stamp() ?? new(0, 0, ""), journal?.HighestNumberOf(id) ?? 0);
+            var note = _notes.Read(id);
+            return note?.TakesAny == true ? null : new JournalEvidence(stamp, highest, note?.Stamp, last);
         }
         catch (SqliteException)
         {
-            return false;                       // the plug-in reports the damage
+            return null;
         }
+    }
 
-        var noted = _notes.Read(id);            // after the identity, because Note changes them in the other order
-        if (noted == JournalNotes.Any || noted == JournalNotes.TextOf(found.Identity)
-            || (noted is null && found.Highest > 0))
-            return false;
+    private long? LastEventOf(string id)
+    {
         try
         {
-            // A file without an identity may come from a rollback, so it only has to reach the node's last event.
-            // A node without data loses nothing. Its note may be what the deletion of the databases has left.
             using var store = snapshots.Open();
-            return store is not null && (found.Identity == 0 || noted is null
-                ? LastEventOf(store, id) > found.Highest
-                : LastEventOf(store, id) > 0 || store.Records(id).Any());
+            return store?.BytesOf(id) > 0 ? LastEventIn(store, id) : null;
         }
         catch (Exception e) when (e is SqliteException || SqliteFile.IsDamage(e))
         {
-            // A damaged record still shows that this node has run, but a damaged file does not.
-            return noted is not null || e is not SqliteException;
+            // A damaged record still shows that this node has written an event, but a damaged file does not.
+            return e is not SqliteException || HasNote(id) ? 1 : null;
         }
     }
 
     /// <summary>A restore saves a snapshot without any event, and leaves an earlier disk's mark in place.</summary>
-    private static long LastEventOf(RecordTable.Reader store, string id) => Math.Max(
+    private static long LastEventIn(RecordTable.Reader store, string id) => Math.Max(
         store.HighestNumberOf(id),
         store.MarkOf(id) is { LastLogIndex: > 0 } mark
         && store.Records(id).OfType<LedgerSnapshot>().All(one => one.Bootstrap.Incarnation == mark.Incarnation)

@@ -1,16 +1,24 @@
 using System.Globalization;
 using System.Text;
+using Raft.Actors.Driver;
 
 namespace Raft.Actors.Storage;
 
-/// <summary>One file for each node, beside its snapshots, with the identity of the journal that it has used.</summary>
+/// <summary>What a node has noted of its journal.</summary>
+/// <param name="Stamp">The journal's stamp, or null if an operator lets the node take any journal.</param>
+internal sealed record JournalNote(JournalStamp? Stamp)
+{
+    public bool TakesAny => Stamp is null;
+}
+
+/// <summary>One file for each node, beside its snapshots, with the stamp of the journal that it has used.</summary>
 /// <param name="snapshots">The database of the snapshots.</param>
 internal sealed class JournalNotes(string snapshots)
 {
     /// <summary>What an operator writes into a note, so that the node takes the next journal that it finds.</summary>
-    public const string Any = "any";
+    private const string Any = "any";
 
-    private const int MostBytes = 64;
+    private const int MostBytes = 128;
 
     private string Folder => snapshots + "-journals";
 
@@ -20,8 +28,6 @@ internal sealed class JournalNotes(string snapshots)
     /// <summary>The nodes that have a note.</summary>
     public List<string> Ids => AreKept ? [.. new DirectoryInfo(Folder).GetFiles().Select(file => file.Name)] : [];
 
-    public static string TextOf(int identity) => identity.ToString(CultureInfo.InvariantCulture);
-
     /// <summary>Makes all nodes of these snapshots keep notes.</summary>
     public void Keep()
     {
@@ -29,33 +35,42 @@ internal sealed class JournalNotes(string snapshots)
             DurableFile.MakeFolder(Folder);
     }
 
-    /// <summary>An identity or <see cref="Any"/>. Null if the note is missing or unreadable.</summary>
-    public string? Read(string id)
+    /// <summary>A node's note. Null if it is missing or unreadable.</summary>
+    public JournalNote? Read(string id)
     {
         try
         {
             var text = new FileInfo(FileOf(id)) is { Exists: true, Length: <= MostBytes } file
                 ? File.ReadAllText(file.FullName).Trim()
                 : "";
-            return text == Any || int.TryParse(text, CultureInfo.InvariantCulture, out _) ? text : null;
+            return text.Split(' ') switch
+            {
+                [Any] => new JournalNote(Stamp: null),
+                [var first, var second, var birth] when NumberIn(first) is { } identity
+                    && NumberIn(second) is { } generation => new JournalNote(new(identity, generation, birth)),
+                _ => null,
+            };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return null;
         }
+
+        static int? NumberIn(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var n) ? n : null;
     }
 
     /// <summary>
-    /// An outdated note would stop its node, so a change is durable. The first note is not synced, because a thousand
-    /// shards may write theirs at once, and the check also works without one.
+    /// An outdated note would mislead its node, so a change is durable. The first note is not synced, because a
+    /// thousand shards may write theirs at once, and the check also works without one.
     /// </summary>
-    public void Write(string id, int identity)
+    public void Write(string id, JournalStamp stamp)
     {
         Keep();
+        var text = FormattableString.Invariant($"{stamp.Identity} {stamp.Generation} {stamp.Birth}");
         if (!File.Exists(FileOf(id)))
-            File.WriteAllText(FileOf(id), TextOf(identity));
-        else if (Read(id) != TextOf(identity))
-            DurableFile.Write(FileOf(id), Encoding.UTF8.GetBytes(TextOf(identity)));
+            File.WriteAllText(FileOf(id), text);
+        else
+            DurableFile.Write(FileOf(id), Encoding.UTF8.GetBytes(text));
     }
 
     public void Delete(string id) => DurableFile.Delete(FileOf(id));

@@ -14,6 +14,7 @@ internal static class NativeFiles
     private static readonly int NotSupported = OperatingSystem.IsLinux() ? 95 : 45;
 
     private const int CurrentFolder = -100, StatusWords = 64;   // AT_FDCWD, and the size of struct statx
+    private const int WantsInode = 0x100, Inode = 8, Device = 34;       // STATX_INO, and words of that struct
     private const int FullSync = 51;                            // F_FULLFSYNC
     private const int ExclusiveNow = 2 | 4;                     // LOCK_EX | LOCK_NB
     private const int SharingViolation = unchecked((int)0x80070020);
@@ -85,18 +86,8 @@ internal static class NativeFiles
         const int UserAndGroup = 0x18, User = 5, Group = 6;
         if (OperatingSystem.IsWindows())
             return;
-        try
-        {
-            var status = new uint[StatusWords];
-            if (OperatingSystem.IsLinux()
-                && Status(CurrentFolder, Encoding.UTF8.GetBytes(from + '\0'), 0, UserAndGroup, status) == 0)
-                _ = SetOwner(NumberOf(to.SafeFileHandle), status[User], status[Group]);
-        }
-        catch (EntryPointNotFoundException)
-        {
-            // musl has statx since 1.2.5.
-        }
-
+        if (ReadStatus(from, UserAndGroup, out var status) == 0)
+            _ = SetOwner(NumberOf(to.SafeFileHandle), status[User], status[Group]);
         if (File.GetUnixFileMode(from) is var mode && mode != File.GetUnixFileMode(to.SafeFileHandle))
             File.SetUnixFileMode(to.SafeFileHandle, mode);
     }
@@ -105,30 +96,48 @@ internal static class NativeFiles
     /// The device and the inode of a file, or null if there is none. It follows links, and does not open the file,
     /// because closing it would release SQLite's locks. Without <c>statx</c>, all files have the same identity.
     /// </summary>
-    public static UInt128? IdentityOf(string path)
+    public static UInt128? IdentityOf(string path) => ReadStatus(path, WantsInode, out var status) switch
     {
-        const int WantsInode = 0x100, Inode = 8, Device = 34;
+        NoEntry or NoFolder => null,
+        0 => new UInt128(PairAt(status, Device), PairAt(status, Inode)),
+        _ => Followed(path).Exists ? (UInt128?)1 : null,
+    };
+
+    /// <summary>
+    /// Tells a file from its copies, also after a reboot. That can change the number of its device, so the time of its
+    /// creation is used instead where the file system has one. It follows links, and does not open the file.
+    /// </summary>
+    public static string BirthOf(string path)
+    {
+        const int WantsBirth = 0x800, Seconds = 20, Nanoseconds = 22;
+        if (ReadStatus(path, WantsInode | WantsBirth, out var status) != 0)
+            return $"{Followed(path).CreationTimeUtc.Ticks:x}";
+        return (status[0] & WantsBirth) == 0
+            ? $"{PairAt(status, Inode):x}-{PairAt(status, Device):x}"
+            : $"{PairAt(status, Inode):x}-{PairAt(status, Seconds):x}-{status[Nanoseconds]:x}";
+    }
+
+    /// <summary>Calls <c>statx</c>. Returns its errno, or 0.</summary>
+    private static int ReadStatus(string path, uint wanted, out uint[] status)
+    {
+        var (name, words) = (Encoding.UTF8.GetBytes(path + '\0'), status = new uint[StatusWords]);
         try
         {
-            var status = new uint[StatusWords];
-            var name = Encoding.UTF8.GetBytes(path + '\0');
-            var error = !OperatingSystem.IsLinux() ? NotSupported
-                : ErrorOf(() => Status(CurrentFolder, name, 0, WantsInode, status));
-            if (error is NoEntry or NoFolder)
-                return null;
-            if (error == 0)
-                return new UInt128(PairAt(Device), PairAt(Inode));
-
-            ulong PairAt(int word) => ((ulong)status[word + 1] << 32) | status[word];
+            return OperatingSystem.IsLinux()
+                ? ErrorOf(() => Status(CurrentFolder, name, 0, wanted, words))
+                : NotSupported;
         }
         catch (EntryPointNotFoundException)
         {
-            // musl has statx since 1.2.5.
+            return NotSupported;                // musl has statx since 1.2.5
         }
-
-        var file = new FileInfo(path);
-        return (file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true))!.Exists ? 1 : null;
     }
+
+    private static ulong PairAt(uint[] status, int word) => ((ulong)status[word + 1] << 32) | status[word];
+
+    private static FileSystemInfo Followed(string path) => new FileInfo(path) is var file && file.LinkTarget is null
+        ? file
+        : file.ResolveLinkTarget(returnFinalTarget: true)!;
 
     private static void Sync(SafeFileHandle file, string path)
     {

@@ -32,6 +32,14 @@ internal sealed record RecordTable(string File, string Name, string Selection)
     public static RecordTable OfSnapshots(string file, Config plugin) => new(
         file, plugin.GetString("table-name", "snapshot"), "manifest = 'LS' ORDER BY sequence_nr DESC LIMIT 1");
 
+    /// <summary>The table of a plug-in, or null unless it has the given class and a file.</summary>
+    /// <exception cref="ConfigurationException">Its connection string is missing or not valid.</exception>
+    public static RecordTable? Of<TPlugin>(Config? plugin, string id, Func<string, Config, RecordTable> create) =>
+        plugin?.GetString("class", "")?.StartsWith(typeof(TPlugin).FullName!, StringComparison.Ordinal) == true
+        && SqliteFile.FullPathOf(plugin, id) is { } file
+            ? create(file, plugin)
+            : null;
+
     /// <summary>Opens the table for reading. Returns null if it, or its file, does not exist.</summary>
     /// <exception cref="SqliteException">The file cannot be read.</exception>
     public Reader? Open()
@@ -121,8 +129,8 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         /// <summary>The changes of a node's members that an operator has forced.</summary>
         public IEnumerable<RaftEvent> Recoveries(string id) => Select<RaftEvent>(id, "manifest = 'RF'");
 
-        /// <summary>The <see cref="EventTable.Identity"/> of a journal, or 0.</summary>
-        public int Identity() => connection.ApplicationId();
+        /// <summary>The stamp of a journal.</summary>
+        public JournalStamp Stamp() => connection.StampOf(table.File);
 
         /// <summary>The mark of a node, or null.</summary>
         public HighWaterMark? MarkOf(string id) =>

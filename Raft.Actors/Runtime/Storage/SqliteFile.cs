@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Storage;
@@ -172,8 +173,9 @@ internal static class SqliteFile
     /// <summary>The size of the file's pages.</summary>
     public static int PageBytes(this SqliteConnection connection) => (int)connection.Number("page_size");
 
-    /// <summary>The number in the file's header that SQLite leaves to the application. A new file has 0.</summary>
-    public static int ApplicationId(this SqliteConnection connection) => (int)connection.Number("application_id");
+    /// <summary>A journal's stamp, in the two numbers of the header that SQLite leaves to the application.</summary>
+    public static JournalStamp StampOf(this SqliteConnection connection, string file) => new(
+        (int)connection.Number("application_id"), (int)connection.Number("user_version"), NativeFiles.BirthOf(file));
 
     /// <summary>
     /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,

@@ -35,6 +35,7 @@ public sealed class SqliteJournal : ActorBase
     private readonly TransactionPace _pace = new(static () => MachineClock.Instance.Now);
     private readonly List<WriteMessages> _waiting = [];
     private readonly Queue<ReplayMessages> _replays = new();
+    private readonly Dictionary<string, IOException> _barred = [];      // the nodes whose notes are outdated
     private NodeLock? _lock;
     private EventTable? _events;
     private OpenedFile? _opened, _openedLog;
@@ -110,7 +111,7 @@ public sealed class SqliteJournal : ActorBase
         if (_lock is null && SqliteFile.PathOf(_config, Section) is { } file)
         {
             if (SqliteFile.FullPathOf(_config, Section) is { } fullPath)
-                JournalGuard.BeforeOpening(fullPath);
+                JournalGuard.BeforeOpening(fullPath, Context.System.Settings.Config);
             _lock = NodeLock.Take(Context.System, _config);
             if (IsRemote(file))
                 Context.GetLogger().Warning(
@@ -174,7 +175,7 @@ public sealed class SqliteJournal : ActorBase
                 foreach (var envelope in request.Messages)
                 {
                     foreach (var e in EventsOf(envelope))
-                        Events.Insert(e);
+                        Events.Insert(_barred.TryGetValue(e.PersistenceId, out var why) ? throw why : e);
                 }
             }
 
@@ -284,9 +285,10 @@ public sealed class SqliteJournal : ActorBase
 
     private void Note(ClaimedBy claim)
     {
+        _barred.Remove(claim.PersistenceId);
         try
         {
-            if (claim.Guard.Note(claim.PersistenceId, Events))
+            if (claim.Guard.Note(claim.PersistenceId, Events, claim.IsAnother))
                 Context.GetLogger().Warning(
                     "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
                     claim.PersistenceId, Events.File);
@@ -294,9 +296,12 @@ public sealed class SqliteJournal : ActorBase
         catch (Exception failure)
         {
             Close();
-            Context.GetLogger().Warning(
-                "{0} cannot record which journal it uses, so it may not recognize it at its next start. Check the "
-                + "disks: {1}", claim.PersistenceId, failure.Message);
+            var problem = $"{claim.PersistenceId} cannot record which journal it uses. Check the disks, and that this "
+                + $"process may write the folder of the note: {failure.Message}";
+            // An outdated note would let the node go back to its former journal. A missing one only makes it stricter.
+            if (claim.Guard.HasNote(claim.PersistenceId))
+                _barred[claim.PersistenceId] = new IOException(problem, failure);
+            Context.GetLogger().Warning("{0}", problem);
         }
     }
 
@@ -344,7 +349,8 @@ public sealed class SqliteJournal : ActorBase
     internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
 
     /// <summary>Records that a node uses this journal.</summary>
-    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard) : INoSerializationVerificationNeeded;
+    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard, bool IsAnother)
+        : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.
     private sealed class StoreWaiting

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Raft.Actors;
-using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
@@ -12,20 +10,13 @@ namespace Raft.Specs.InProcess.Runtime.Storage;
 
 /// <summary>Something creates an empty journal while the disk of the real one is not mounted.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
-public sealed class SecondJournalSpecs : IDisposable
+public sealed class SecondJournalSpecs : JournalPlaceSpecs
 {
-    private const string Usual = "raft.journal", Own = "own-journal";
-
-    private readonly TempFolder _folder = TempFolder.Create("second-journal");
-
-    public SecondJournalSpecs() => Directory.CreateDirectory(PathOf("disk"));
-
-    public void Dispose() => _folder.Dispose();
-
     [Theory]
     [InlineData("group", "other.db", Usual)]
     [InlineData("deletion", "other.db", Usual)]
     [InlineData("actor", "journal.db", Usual)]
+    [InlineData("actor", "other.db", Usual)]
     [InlineData("actor", "disk/other.db", Own)]
     public async Task A_node_refuses_it_and_has_all_writes_after_the_mount(string creator, string file, string plugin)
     {
@@ -86,7 +77,7 @@ public sealed class SecondJournalSpecs : IDisposable
     {
         await Fill("old", "disk/real.db");
         await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
-        await File.WriteAllTextAsync(PathOf("snapshots.db-journals/raft-old-h0"), "any\r\n");
+        await AcceptAny("old");
 
         Assert.Equal(1, await Read("old", "disk/second.db"));
         await AssertRefused("old", "disk/real.db");
@@ -207,57 +198,43 @@ public sealed class SecondJournalSpecs : IDisposable
         Assert.Equal(1, await Read("new", "disk/real.db"));
     }
 
-    private static RaftSettings SettingsOf(GroupHosts host, string plugin = Usual) =>
-        RaftSettings.Create(host.Systems[0].Settings.Config.GetConfig("raft")) with { JournalPluginId = plugin };
-
-    private static RaftGroup Start(GroupHosts host, string group, string plugin = Usual) =>
-        host[0].Start(group, SettingsOf(host, plugin), Ballast.Create);
-
-    private string PathOf(string file) => Path.Combine(_folder, file).WithSlashes();
-
-    private GroupHosts Host(string journal, string plugin = Usual, string hocon = "") => GroupHosts.Local($$"""
-        {{hocon}}
-        {{plugin}}.class = "{{typeof(SqliteJournal).FullName}}, Raft.Actors"
-        {{plugin}}.connection-string = "Data Source={{PathOf(journal)}}"
-        raft.snapshots.connection-string = "Data Source={{PathOf("snapshots.db")}}"
-        """);
-
-    /// <summary>Leaves the state 1 in a snapshot, and the state 2 in the journal.</summary>
-    private async Task Fill(string group, string journal, string plugin = Usual)
+    [Fact]
+    public async Task The_note_counts_although_no_mark_shows_an_entry_yet()
     {
-        await using var host = Host(journal, plugin);
-        var client = Start(host, group, plugin).Client;
-        await GroupHosts.Write(client, 1);
-        Assert.IsType<CommandAnswer.Committed>(await client.TakeSnapshot(GroupHosts.MaxWait));
-        await GroupHosts.Write(client, 2);
+        await RunUntilMark("new", "disk/real.db");
+        await using (var host = Host("disk/real.db"))
+        {
+            var images = PluginImages.Of(host.Systems[0], "raft-new-h0", SettingsOf(host));
+            await Task.Run(() => images.SaveMark(images.LoadMark()! with { Position = 1, LastLogIndex = 0 }));
+        }
+
+        await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
+
+        await AssertRefused("new", "disk/second.db");
     }
 
-    private async Task RunUntilMark(string group, string journal)
+    [Fact]
+    public async Task A_node_with_a_forgotten_plugin_does_not_take_the_journal_of_the_folder()
     {
-        await using var host = Host(journal);
-        var client = Start(host, group).Client;
-        var marks = new PluginRecords(host.Systems[0], SettingsOf(host), $"raft-{group}-h0{PluginImages.MarkEnding}");
-        using var patience = new CancellationTokenSource(GroupHosts.MaxWait);
-        do
-            await GroupHosts.Write(client);
-        while (await marks.Snapshot().WaitAsync(patience.Token)
-            is not { Snapshot: HighWaterMark { LastLogIndex: > 0, Position: > 1 } });
+        await Fill("other", "journal.db");
+        await Fill("old", "disk/real.db", Own);
+        ForgetNotes();
+
+        var refusal = await AssertRefused("old", "journal.db", PluginOf(Own, "disk/real.db"));
+
+        Assert.Contains($"so set its journal plug-in to {Own}", refusal);
+        Assert.Equal(2, await Read("other", "journal.db", PluginOf(Own, "disk/real.db")));
+        Assert.Equal(2, await Read("old", "disk/real.db"));
     }
 
-    private async Task<int> Read(string group, string journal)
+    [Fact]
+    public async Task A_node_that_cannot_replace_its_note_writes_nothing()
     {
-        await using var host = Host(journal);
-        return await GroupHosts.Read(Start(host, group).Client);
-    }
+        await Fill("old", "disk/real.db");
+        await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
+        await AcceptAny("old");
+        Directory.CreateDirectory(PathOf($"snapshots.db-journals/raft-old-h0{DurableFile.Unfinished}"));
 
-    private async Task AssertRefused(string group, string journal)
-    {
-        await using var host = Host(journal);
-        var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(
-            () => Start(host, group).Stopped.WaitAsync(GroupHosts.MaxWait));
-        Assert.Contains($"is not the journal that raft-{group}-h0 has used", failure.Message);
+        Assert.Contains("cannot record which journal it uses", await FailureOf("old", "disk/second.db"));
     }
-
-    /// <summary>Leaves the folder as 0.6.0 did.</summary>
-    private void ForgetNotes() => DurableFile.DeleteFolder(PathOf("snapshots.db-journals"));
 }

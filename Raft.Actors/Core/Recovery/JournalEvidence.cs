@@ -1,0 +1,40 @@
+namespace Raft.Actors.Driver;
+
+/// <summary>What tells the file of a journal from other journals and from its own copies.</summary>
+/// <param name="Identity">A random number in the file, which its copies share; 0 until a node claims it.</param>
+/// <param name="Generation">
+/// A counter in the file. It grows when an operator chooses this copy, and so outdates the other ones.
+/// </param>
+/// <param name="Birth">What the file system knows the file by. A rename keeps it, and a copy has another.</param>
+internal sealed record JournalStamp(int Identity, int Generation, string Birth)
+{
+    /// <summary>Whether a stamp is of the same file as this earlier one.</summary>
+    public bool IsSameFile(JournalStamp found) =>
+        found.Identity == Identity && found.Generation >= Generation && found.Birth == Birth;
+}
+
+/// <summary>
+/// Decides whether a node has found another journal than its own. The node would take the entries that this file lacks
+/// for lost, and if all voters do so, they go on without them, although the right files still exist.
+/// </summary>
+/// <param name="Found">The stamp of the journal that the node has found.</param>
+/// <param name="Highest">The number of the node's last event in that journal, or 0.</param>
+/// <param name="Noted">The stamp of the journal that it has used, or null if it has no note.</param>
+/// <param name="LastEvent">
+/// The number of the last event that its snapshots and its mark know of, or null if it has neither.
+/// </param>
+internal sealed record JournalEvidence(JournalStamp Found, long Highest, JournalStamp? Noted, long? LastEvent)
+{
+    /// <summary>Whether the journal ends before an event that the node is known to have written.</summary>
+    public bool IsShort => LastEvent > Highest;
+
+    /// <summary>Whether the node must refuse the journal.</summary>
+    public bool IsAnother => Noted switch
+    {
+        _ when LastEvent is null => false,      // a new node, whose note may have outlived the databases
+        null => IsShort,
+        _ when Noted.IsSameFile(Found) => false,        // if it is short, it is damaged, and a leader repairs it
+        _ when Found.Identity == 0 => IsShort || Highest == 0,      // an earlier version may have made it
+        _ => Found.Identity != Noted.Identity || Found.Generation < Noted.Generation || IsShort,
+    };
+}

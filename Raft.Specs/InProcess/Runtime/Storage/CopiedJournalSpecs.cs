@@ -1,0 +1,64 @@
+using Raft.Actors.Offline;
+using Raft.Actors.Storage;
+
+namespace Raft.Specs.InProcess.Runtime.Storage;
+
+/// <summary>A journal outside the data folder is copied, as when it moves to another disk.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class CopiedJournalSpecs : JournalPlaceSpecs
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_refuses_the_copy_that_a_move_has_left_behind(bool isUpgrade)
+    {
+        await MoveAndWrite();
+        if (isUpgrade)
+            ForgetNotes();
+
+        await AssertRefused("old", "disk/former.db");
+        Assert.Equal(2, await Read("old", "disk/real.db"));
+    }
+
+    [Fact]
+    public async Task Its_own_file_is_only_damaged_if_it_has_lost_its_last_events()
+    {
+        await MoveAndWrite();
+        using (var file = DiskNode.Open(PathOf("disk/former.db")))
+        {
+            file.Run($"""
+                ATTACH '{PathOf("disk/real.db")}' AS real;
+                DELETE FROM real.event_journal WHERE sequence_nr > (SELECT MAX(sequence_nr) FROM main.event_journal)
+                """);
+        }
+
+        Assert.Equal(1, await Read("old", "disk/real.db"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_that_continues_with_an_old_copy_refuses_the_longer_journal(bool isRecovery)
+    {
+        await MoveAndWrite(writes: 20);
+        if (isRecovery)
+        {
+            await using var host = Host("disk/former.db");
+            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+        }
+        else
+            await AcceptAny("old");
+        await RunUntilMark("old", "disk/former.db");
+
+        await AssertRefused("old", "disk/real.db");
+        Assert.Equal(1, await Read("old", "disk/former.db"));
+    }
+
+    /// <summary>Leaves the state 1 in former.db, and the state 2 in its copy real.db.</summary>
+    private async Task MoveAndWrite(int writes = 1)
+    {
+        await RunUntilMark("old", "disk/former.db");
+        File.Copy(PathOf("disk/former.db"), PathOf("disk/real.db"));
+        await RunUntilMark("old", "disk/real.db", state: 2, writes);
+    }
+}

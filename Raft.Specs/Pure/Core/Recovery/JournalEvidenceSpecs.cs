@@ -1,0 +1,60 @@
+using Raft.Actors.Driver;
+
+namespace Raft.Specs.Pure.Core.Recovery;
+
+/// <summary>A node whose last event had the number 10 decides whether it has found its own journal.</summary>
+public sealed class JournalEvidenceSpecs
+{
+    private static readonly JournalStamp Own = new(Identity: 7, Generation: 1, Birth: "own");
+    private static readonly JournalStamp Copy = Own with { Birth = "copy" };
+    private static readonly JournalStamp Unclaimed = new(Identity: 0, Generation: 0, Birth: "new");
+
+    [Fact]
+    public void Its_own_file_is_only_damaged_if_it_ends_early()
+    {
+        Assert.False(Refuses(Own, highest: 9));
+        Assert.False(Refuses(Own with { Generation = 2 }, highest: 9));     // another node has chosen this file
+    }
+
+    [Fact]
+    public void A_copy_must_reach_the_last_event()
+    {
+        Assert.False(Refuses(Copy, highest: 10));
+        Assert.True(Refuses(Copy, highest: 9));
+    }
+
+    [Fact]
+    public void A_longer_journal_is_refused_if_it_is_another_one_or_an_outdated_copy()
+    {
+        Assert.True(Refuses(Own with { Identity = 8 }, highest: 20));
+        Assert.True(Refuses(Own with { Generation = 0 }, highest: 20));
+    }
+
+    [Fact]
+    public void A_file_from_a_rollback_must_reach_the_last_event()
+    {
+        Assert.False(Refuses(Unclaimed, highest: 10));
+        Assert.True(Refuses(Unclaimed, highest: 9));
+    }
+
+    [Fact]
+    public void Without_a_note_every_file_must_reach_the_last_event()
+    {
+        Assert.False(new JournalEvidence(Unclaimed, Highest: 10, Noted: null, LastEvent: 10).IsAnother);
+        Assert.True(new JournalEvidence(Unclaimed, Highest: 9, Noted: null, LastEvent: 10).IsAnother);
+    }
+
+    [Fact]
+    public void The_note_counts_before_a_mark_shows_any_entry()
+    {
+        Assert.True(new JournalEvidence(Unclaimed, Highest: 0, Own, LastEvent: 0).IsAnother);
+        Assert.False(new JournalEvidence(Unclaimed, Highest: 0, Noted: null, LastEvent: 0).IsAnother);
+    }
+
+    [Fact]
+    public void A_node_without_any_record_takes_every_journal() =>
+        Assert.False(new JournalEvidence(Unclaimed, Highest: 0, Own, LastEvent: null).IsAnother);
+
+    private static bool Refuses(JournalStamp found, long highest) =>
+        new JournalEvidence(found, highest, Own, LastEvent: 10).IsAnother;
+}
