@@ -24,6 +24,9 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// <summary>The mark that <see cref="FindLoss"/> has read, also if it is of another epoch; or null.</summary>
     public HighWaterMark? Stored { get; private set; }
 
+    /// <summary>Where the journal lies.</summary>
+    public JournalPlace Place { get; set; }
+
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt =>
         _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
@@ -84,13 +87,24 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them. If no voter has them, "
-            + "it continues without them. Check the disk", null);
+            + $"it {(Place.Consent is null ? "continues without them" : "stops")}. Check the disk", null);
         List<RaftEvent> lost = [];
         if (mark.Term > ledger.Term)
             lost.Add(new TermStarted(mark.Term));
         if (mark.VotedFor is { } vote && (lost.Count > 0 || (mark.Term == ledger.Term && ledger.VotedFor is null)))
             lost.Add(new VoteCast(mark.Term, vote));
         return lost;
+    }
+
+    /// <summary>Stops a node that may not give up entries that all voters lack, or saves a due mark.</summary>
+    public void TurnEnded()
+    {
+        if (Place.Consent is { } advice && node.Role.Replica.Lost is { HasNoCopy: true, State: null } lost)
+            thread.Stop(
+                $"no voter has the entries up to {lost.End.Index} that this node once had. They may have been "
+                + $"acknowledged, and its journal may be on a clone or an old snapshot of the disk. {advice}", null);
+        else
+            SaveIfDue(node.Now);
     }
 
     /// <summary>Saves the mark if it is due. Call this only when all events in the ledger are durable.</summary>
@@ -122,7 +136,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
         mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
-        mark = mark with { Digest = node.Replay.Digest() };
+        mark = mark with { Digest = node.Replay.Digest(), IsJournalInside = Place.IsInside };
         var then = _afterNext;
         _afterNext = null;
         // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes

@@ -40,9 +40,12 @@ internal sealed partial class NodeDriver
     /// Looks for other data in the folder: see <see cref="EmptyNodeCheck"/>. It may block.
     /// </param>
     /// <param name="hostVeto">See <see cref="Founding.HostVeto"/>.</param>
+    /// <param name="journal">Where the journal lies.</param>
     public void Start(
-        long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null)
+        long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null,
+        JournalPlace journal = default)
     {
+        _mark.Place = journal;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
@@ -139,6 +142,7 @@ internal sealed partial class NodeDriver
         replica.CommittedBySnapshot(Applier.AppliedIndex);      // it may have replayed its log already
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
+        replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
         replica.Founding.HostVeto = _hostVeto;
         replica.Founding.Veto = _veto;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;

@@ -348,7 +348,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _serving.Update();
         _observer.Ends(turn);
         _repair.TurnEnded();
-        _mark.SaveIfDue(Now);
+        _mark.TurnEnded();
         Arm();
     }
 

@@ -216,6 +216,9 @@ internal sealed record HighWaterMark(
 
     /// <summary>What the next replay must reproduce, or null.</summary>
     public ReplayDigest? Digest { get; init; }
+
+    /// <summary>Whether the events are known to be in a journal inside the data folder.</summary>
+    public bool IsJournalInside { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

@@ -1,4 +1,14 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Driver;
+
+/// <summary>Where a node's journal lies. The default is for other plug-ins, of which nothing is known.</summary>
+/// <param name="IsInside">Whether it lies in the data folder, and is not known to have been elsewhere.</param>
+/// <param name="Consent">
+/// What an operator has to do before the node may give up entries that all voters lack; or null if it may.
+/// </param>
+internal readonly record struct JournalPlace(bool IsInside, string? Consent);
 
 /// <summary>What tells the file of a journal from other journals and from its own copies.</summary>
 /// <param name="Identity">A random number in the file, which its copies share; 0 until a node claims it.</param>
@@ -25,9 +35,6 @@ internal sealed record JournalStamp(int Identity, int Generation, string Birth)
 /// </param>
 internal sealed record JournalEvidence(JournalStamp Found, long Highest, JournalStamp? Noted, long? LastEvent)
 {
-    /// <summary>Whether the journal ends before an event that the node is known to have written.</summary>
-    public bool IsShort => LastEvent > Highest;
-
     /// <summary>Whether the node must refuse the journal.</summary>
     public bool IsAnother => Noted switch
     {
@@ -37,4 +44,17 @@ internal sealed record JournalEvidence(JournalStamp Found, long Highest, Journal
         _ when Found.Identity == 0 => IsShort || Highest == 0,      // an earlier version may have made it
         _ => Found.Identity != Noted.Identity || Found.Generation < Noted.Generation || IsShort,
     };
+
+    private bool IsShort => LastEvent > Highest;
+
+    /// <summary>
+    /// Whether a node must refuse a journal inside its folder. If that lacks entries, it counts as damaged only if the
+    /// mark says that they were written inside. An earlier version does not say so, and another plug-in cannot.
+    /// </summary>
+    /// <param name="mark">The node's mark, or null.</param>
+    /// <param name="ledger">What the node has recovered from the journal.</param>
+    /// <param name="position">The number of its last event there.</param>
+    public static bool MayBeElsewhere(HighWaterMark? mark, Ledger ledger, long position) =>
+        mark is { IsJournalInside: false, LastLogIndex: > 0 } && mark.Position > position
+        && (ledger.Bootstrap is null || JournalLossDetector.LostEntries(mark, ledger) is not null);
 }

@@ -186,6 +186,17 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void StartDriver()
     {
         var stored = StoredNodes.Of(Context.System.Settings.Config, _setup.Settings);
+        JournalPlace place;
+        try
+        {
+            place = stored?.Guard?.PlaceOf(PersistenceId, _driver.Ledger, LastSequenceNr) ?? default;
+        }
+        catch (ConfigurationException refusal)
+        {
+            OnRecoveryFailure(refusal);
+            return;
+        }
+
         stored?.Guard?.Claim(Journal, PersistenceId);
         var opened = DataOpened.Of(
             _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);
@@ -197,7 +208,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             () => EmptyNodeCheck.Of(
                 _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()])
                 ?? _setup.SetVeto(),
-            _setup.HostVeto);
+            _setup.HostVeto, place);
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

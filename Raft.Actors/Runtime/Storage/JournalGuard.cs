@@ -17,8 +17,7 @@ namespace Raft.Actors.Storage;
 /// </remarks>
 /// <param name="snapshots">The table of the snapshots and marks.</param>
 /// <param name="events">The journal's table.</param>
-/// <param name="all">The configuration of the actor system, which may have other journals.</param>
-internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Config all)
+internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 {
     private readonly JournalNotes _notes = new(snapshots.File);
 
@@ -38,10 +37,10 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Co
         if (OpenedFile.Exists(journal))
             return;
         var folder = Path.GetDirectoryName(journal)!;
-        var stores = ConfiguredTables.Of(all).Snapshots.Where(store => Path.GetDirectoryName(store.File) == folder)
+        var stores = ConfiguredStores.In(all).Where(store => Path.GetDirectoryName(store.File) == folder)
             .Append(RecordTable.OfSnapshots(Path.Combine(folder, "snapshots.db"), Config.Empty));
         foreach (var store in stores.Distinct())
-            new JournalGuard(store, RecordTable.OfEvents(journal, Config.Empty), all).BeforeCreation();
+            new JournalGuard(store, RecordTable.OfEvents(journal, Config.Empty)).BeforeCreation();
     }
 
     /// <summary>Ends the exemption if a journal is about to be created, although nodes have run here.</summary>
@@ -82,16 +81,20 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Co
     }
 
     /// <summary>Why the journal is not the one that a node has used, with advice; or null.</summary>
-    public string? WhyNotOwn(string id)
+    public string? WhyNotOwn(string id) => IsExempt || EvidenceOf(id)?.IsAnother != true ? null : Refusal(id);
+
+    /// <summary>Where the journal of a starting node lies. Ask this before its claim replaces its note.</summary>
+    /// <param name="id">The node.</param>
+    /// <param name="ledger">What it has recovered from the journal.</param>
+    /// <param name="position">The number of its last event.</param>
+    /// <exception cref="ConfigurationException">Its journal may be elsewhere.</exception>
+    public JournalPlace PlaceOf(string id, Consensus.Ledger ledger, long position)
     {
-        var isExempt = IsExempt;
-        if (!isExempt && !HasUsedAnother(id))
-            return null;
-        var elsewhere = AdviceOnOtherPlugin(id);
-        return isExempt && elsewhere is null ? null
-            : $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has been "
-            + $"emptied. {elsewhere ?? "Mount the journal's disk, or correct its path. If both are right"}, see "
-            + $"\"A second journal\" in data-folder.md. The node's note is {_notes.FileOf(id)}";
+        if (!IsExempt)
+            return new(IsInside: false, Consent: _notes.Read(id)?.TakesAny == true ? null : Advice(id));
+        return JournalEvidence.MayBeElsewhere(MarkOf(id), ledger, position)
+            ? throw new ConfigurationException(Refusal(id))
+            : new(IsInside: true, Consent: null);
     }
 
     /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
@@ -119,7 +122,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Co
         if (journal.Stamp.Identity == 0)
         {
             // The other nodes that would accept this file now must still do so once it has an identity.
-            foreach (var other in _notes.Ids.Where(one => _notes.Read(one)?.TakesAny != true && !HasUsedAnother(one)))
+            foreach (var other in _notes.Ids.Where(one => EvidenceOf(one) is { IsAnother: false, LastEvent: not null }))
                 _notes.Delete(other);
             journal.CreateIdentity();
         }
@@ -150,28 +153,36 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events, Co
         }
     }
 
-    private bool HasUsedAnother(string id) => EvidenceIn(events, id)?.IsAnother == true;
+    private string Refusal(string id) =>
+        $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has been "
+        + $"emptied. {Advice(id)}";
 
-    /// <summary>Finds the journal of a node that has the wrong plug-in. Returns the advice, or null.</summary>
-    private string? AdviceOnOtherPlugin(string id)
+    private string Advice(string id) =>
+        "Mount the journal's disk, or correct its path or its plug-in. If they are right, see \"A second journal\" in "
+        + $"data-folder.md. The node's note is {_notes.FileOf(id)}";
+
+    private HighWaterMark? MarkOf(string id)
     {
-        var others = ConfiguredTables.Of(all).Journals.FindAll(one => one.Table.File != events.File);
-        if (others is [] || EvidenceIn(events, id) is not { IsShort: true })
-            return null;
-        return others.Where(one => EvidenceIn(one.Table, id) is { IsAnother: false, Highest: > 0 })
-            .Select(one => $"Its events are in {one.Table.File}, so set its journal plug-in to {one.Plugin}. Otherwise")
-            .FirstOrDefault();
+        try
+        {
+            using var store = snapshots.Open();
+            return store?.MarkOf(id);
+        }
+        catch (Exception e) when (e is SqliteException || SqliteFile.IsDamage(e))
+        {
+            return null;                        // the node reads its mark too, and reports the damage
+        }
     }
 
     /// <summary>Null if an operator lets the node take any journal, or if the plug-in will report damage.</summary>
-    private JournalEvidence? EvidenceIn(RecordTable table, string id)
+    private JournalEvidence? EvidenceOf(string id)
     {
         // The node may be running. It writes an event before its mark, and Note deletes notes before it sets an
         // identity, so this reads each pair in the other order.
         var last = LastEventOf(id);
         try
         {
-            using var journal = table.Open();
+            using var journal = events.Open();
             var (stamp, highest) = (journal?.Stamp() ?? new(0, 0, ""), journal?.HighestNumberOf(id) ?? 0);
             var note = _notes.Read(id);
             return note?.TakesAny == true ? null : new JournalEvidence(stamp, highest, note?.Stamp, last);

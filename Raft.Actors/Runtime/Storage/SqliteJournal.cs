@@ -288,6 +288,7 @@ public sealed class SqliteJournal : ActorBase
         _barred.Remove(claim.PersistenceId);
         try
         {
+            _opened?.Verify();                  // after a late mount, the open file is not the one at its path
             if (claim.Guard.Note(claim.PersistenceId, Events, claim.IsAnother))
                 Context.GetLogger().Warning(
                     "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
@@ -313,6 +314,7 @@ public sealed class SqliteJournal : ActorBase
         var started = Stopwatch.GetTimestamp();
         try
         {
+            _opened?.Verify();
             var highest = Events.Highest(id);
             foreach (var e in Events.Read(id, next, Math.Min(request.ToSequenceNr, highest), left))
             {

@@ -17,10 +17,8 @@ internal sealed class StoredNodes
     private const string MarkerEnding = ".restoring";
 
     private readonly IReadOnlyList<RecordTable> _tables;        // the snapshots first: they replace the first events
-    private readonly Config _all;
 
-    private StoredNodes(IReadOnlyList<RecordTable> tables, Config? all = null) =>
-        (_tables, _all) = (tables, all ?? Config.Empty);
+    private StoredNodes(IReadOnlyList<RecordTable> tables) => _tables = tables;
 
     /// <summary>The full path of the folder.</summary>
     public string Folder => Path.GetDirectoryName(_tables[^1].File)!;
@@ -32,7 +30,7 @@ internal sealed class StoredNodes
     public bool IsComplete => _tables.Count == 2;
 
     /// <summary>The guard of the journal, or null unless <see cref="IsComplete"/>.</summary>
-    public JournalGuard? Guard => _tables is [var snapshots, var events] ? new(snapshots, events, _all) : null;
+    public JournalGuard? Guard => _tables is [var snapshots, var events] ? new(snapshots, events) : null;
 
     /// <summary>A folder with the usual files.</summary>
     public static StoredNodes In(string folder) => new(
@@ -53,7 +51,7 @@ internal sealed class StoredNodes
             Table<SqliteSnapshotStore>(settings.SnapshotPluginId, RecordTable.OfSnapshots),
             Table<SqliteJournal>(settings.JournalPluginId, RecordTable.OfEvents),
         ];
-        return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours, all) : null;
+        return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
 
         RecordTable? Table<TPlugin>(string id, Func<string, Config, RecordTable> create) =>
             RecordTable.Of<TPlugin>(all.Section(id), id, create);

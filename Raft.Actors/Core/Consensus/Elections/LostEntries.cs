@@ -35,6 +35,9 @@ internal sealed class LostEntries(Replica replica)
     /// </summary>
     public (long Term, long Index) End { get; set; }
 
+    /// <summary>Whether the entries may still be on another disk, so that only an operator may give them up.</summary>
+    public bool NeedsConsent { get; set; }
+
     /// <summary>Whether the log still lacks entries that a leader can send again.</summary>
     public bool AreMissing => !EntryLog.Covers(replica.Ledger.Log.End, End);
 
@@ -53,7 +56,8 @@ internal sealed class LostEntries(Replica replica)
     public ClusterConfiguration Members => LacksState ? State!.Members : replica.Ledger.Configuration;
 
     /// <summary>
-    /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election.
+    /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election. Or
+    /// none has the entries, and the node <see cref="NeedsConsent"/>.
     /// </summary>
     public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
         && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
@@ -102,6 +106,8 @@ internal sealed class LostEntries(Replica replica)
     {
         if (_silent.Count == 0 && LacksState && !FindsCopy())
             return;
+        if (_silent.Count == 0 && !LacksState && NeedsConsent && !Hopes(EntryLog.Covers(_longest, End)))
+            return;
         if (_silent.Count > 0 || EntryLog.Covers(_longest, End))
             return;
         if (!LacksState)                        // otherwise the others have all that was committed
@@ -116,14 +122,19 @@ internal sealed class LostEntries(Replica replica)
     private bool FindsCopy()
     {
         _ends[replica.Self] = EntryLog.Covers(_longest, End) ? End : _longest;
-        var isThere = _longestSound.Index >= State!.Committed
-            && Quorum.Reached(Members, voter => EntryLog.Covers(_longestSound, EndOf(voter)) ? 1 : 0) == 1;
+        return Hopes(_longestSound.Index >= State!.Committed
+            && Quorum.Reached(Members, voter => EntryLog.Covers(_longestSound, EndOf(voter)) ? 1 : 0) == 1);
+
+        (long, long) EndOf(NodeId voter) => _ends.GetValueOrDefault(voter, End);
+    }
+
+    /// <summary>Records whether this round has found a source, and returns that.</summary>
+    private bool Hopes(bool isThere)
+    {
         if (isThere)
             _hopelessSince = null;
         else if (_hopelessSince?.LeaderAt != replica.LeaseSince)
             _hopelessSince = (_rounds, replica.LeaseSince);
         return isThere;
-
-        (long, long) EndOf(NodeId voter) => _ends.GetValueOrDefault(voter, End);
     }
 }

@@ -242,12 +242,13 @@ internal static class EventCodec
         to.Number(8, mark.DivergedAt);
         to.Number(9, mark.IsCopy ? 1 : 0);
         ReplayDigestCodec.Write(to, 10, mark.Digest);
+        to.Number(11, mark.IsJournalInside ? 1 : 0);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
     {
         long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
-        var isCopy = false;
+        bool isCopy = false, isJournalInside = false;
         ReplayDigest? digest = null;
         NodeId? votedFor = null;
         while (from.Next())
@@ -264,6 +265,7 @@ internal static class EventCodec
                 case 8: divergedAt = from.Number(); break;
                 case 9: isCopy = from.Flag(); break;
                 case 10: digest = ReplayDigestCodec.Read(from.Message()); break;
+                case 11: isJournalInside = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
@@ -273,6 +275,7 @@ internal static class EventCodec
             DivergedAt = divergedAt,
             IsCopy = isCopy,
             Digest = digest,
+            IsJournalInside = isJournalInside,
         };
     }
 

@@ -21,7 +21,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     }
 
     [Fact]
-    public async Task Its_own_file_is_only_damaged_if_it_has_lost_its_last_events()
+    public async Task The_last_events_of_its_own_file_are_given_up_only_by_an_operator()
     {
         await MoveAndWrite();
         using (var file = DiskNode.Open(PathOf("disk/former.db")))
@@ -32,7 +32,21 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
                 """);
         }
 
+        Assert.Contains("no voter has the entries", await FailureOf("old", "disk/real.db"));
+        await AcceptAny("old");
         Assert.Equal(1, await Read("old", "disk/real.db"));
+    }
+
+    [Fact]
+    public async Task After_an_upgrade_a_node_refuses_the_copy_that_a_move_has_left_in_its_folder()
+    {
+        await RunUntilMark("old", "journal.db");
+        File.Copy(PathOf("journal.db"), PathOf("disk/real.db"));
+        await RunUntilMark("old", "disk/real.db", state: 2);
+        ForgetNotes();
+
+        await AssertRefused("old", "journal.db");
+        Assert.Equal(2, await Read("old", "disk/real.db"));
     }
 
     [Theory]

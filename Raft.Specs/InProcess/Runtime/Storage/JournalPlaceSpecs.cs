@@ -29,14 +29,10 @@ public abstract class JournalPlaceSpecs : IDisposable
 
     private protected string PathOf(string file) => Path.Combine(_folder, file).WithSlashes();
 
-    private protected string PluginOf(string plugin, string journal) => $"""
-        {plugin}.class = "{typeof(SqliteJournal).FullName}, Raft.Actors"
-        {plugin}.connection-string = "Data Source={PathOf(journal)}"
-        """;
-
     private protected GroupHosts Host(string journal, string plugin = Usual, string hocon = "") => GroupHosts.Local($"""
         {hocon}
-        {PluginOf(plugin, journal)}
+        {plugin}.class = "{typeof(SqliteJournal).FullName}, Raft.Actors"
+        {plugin}.connection-string = "Data Source={PathOf(journal)}"
         raft.snapshots.connection-string = "Data Source={PathOf("snapshots.db")}"
         """);
 
@@ -64,26 +60,22 @@ public abstract class JournalPlaceSpecs : IDisposable
             && mark.Position >= last);
     }
 
-    private protected async Task<int> Read(string group, string journal, string hocon = "")
+    private protected async Task<int> Read(string group, string journal)
     {
-        await using var host = Host(journal, hocon: hocon);
+        await using var host = Host(journal);
         return await GroupHosts.Read(Start(host, group).Client);
     }
 
-    private protected async Task<string> FailureOf(string group, string journal, string hocon = "")
+    private protected async Task<string> FailureOf(string group, string journal)
     {
-        await using var host = Host(journal, hocon: hocon);
+        await using var host = Host(journal);
         var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(
             () => Start(host, group).Stopped.WaitAsync(GroupHosts.MaxWait));
         return failure.Message;
     }
 
-    private protected async Task<string> AssertRefused(string group, string journal, string hocon = "")
-    {
-        var refusal = await FailureOf(group, journal, hocon);
-        Assert.Contains($"is not the journal that raft-{group}-h0 has used", refusal);
-        return refusal;
-    }
+    private protected async Task AssertRefused(string group, string journal) =>
+        Assert.Contains($"is not the journal that raft-{group}-h0 has used", await FailureOf(group, journal));
 
     private protected Task AcceptAny(string group) =>
         File.WriteAllTextAsync(PathOf($"snapshots.db-journals/raft-{group}-h0"), "any\r\n");

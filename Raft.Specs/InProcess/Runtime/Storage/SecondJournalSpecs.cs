@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
@@ -217,13 +218,31 @@ public sealed class SecondJournalSpecs : JournalPlaceSpecs
     public async Task A_node_with_a_forgotten_plugin_does_not_take_the_journal_of_the_folder()
     {
         await Fill("other", "journal.db");
-        await Fill("old", "disk/real.db", Own);
+        await RunUntilMark("old", "disk/real.db", state: 2);
         ForgetNotes();
 
-        var refusal = await AssertRefused("old", "journal.db", PluginOf(Own, "disk/real.db"));
+        Assert.Equal(2, await Read("other", "journal.db"));
+        await AssertRefused("old", "journal.db");
+        Assert.Equal(2, await Read("old", "disk/real.db"));
+    }
 
-        Assert.Contains($"so set its journal plug-in to {Own}", refusal);
-        Assert.Equal(2, await Read("other", "journal.db", PluginOf(Own, "disk/real.db")));
+    [LinuxFact]
+    public async Task A_mount_over_the_open_second_journal_leaves_the_note_alone()
+    {
+        await Fill("old", "disk/real.db");
+        Directory.Move(PathOf("disk"), PathOf("unmounted"));
+        Directory.CreateDirectory(PathOf("disk"));
+        await using (var host = Host("disk/real.db"))
+        {
+            await new PluginRecords(host.Systems[0], SettingsOf(host), "user").Last();
+            Directory.Move(PathOf("disk"), PathOf("hidden"));
+            Directory.Move(PathOf("unmounted"), PathOf("disk"));
+
+            var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(
+                () => Start(host, "old").Stopped.WaitAsync(GroupHosts.MaxWait));
+            Assert.Contains("hidden by a mount", failure.Message);
+        }
+
         Assert.Equal(2, await Read("old", "disk/real.db"));
     }
 

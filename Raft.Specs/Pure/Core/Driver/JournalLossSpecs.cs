@@ -1,3 +1,4 @@
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -30,5 +31,41 @@ public sealed class JournalLossSpecs
         cluster.Restart(node);
 
         Assert.True(node.Replica.LacksEntries, "the node has forgotten that it lost an acknowledged entry");
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 0)]
+    [InlineData(3, 3)]
+    public void Nodes_that_need_consent_stop_only_if_no_voter_has_the_entries(int damaged, int stopped)
+    {
+        List<string> reasons = [];
+        var cluster = new SimulatedCluster(3) { OnStop = Added };
+        var leader = cluster.Elect();
+        cluster.Ask(leader, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
+        cluster.Run(TimeSpan.FromSeconds(2));
+        var last = leader.Replica.Ledger.Log.LastIndex;
+        foreach (var node in cluster.All)
+            node.Crash();
+        foreach (var node in cluster.All.Take(damaged))
+            node.Disk.LoseLast(1);
+
+        foreach (var node in cluster.All)
+        {
+            node.JournalPlace = new JournalPlace(IsInside: false, Consent: "Mount the disk");
+            cluster.Restart(node);
+        }
+
+        cluster.Run(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(stopped, reasons.Count);
+        Assert.All(reasons, one => Assert.Matches($"no voter has the entries up to {last} .*Mount the disk", one));
+        Assert.All(cluster.All.Where(node => node.IsUp), node => Assert.True(node.AppliedIndex > last));
+
+        bool Added(string reason)
+        {
+            reasons.Add(reason);
+            return true;
+        }
     }
 }
