@@ -19,6 +19,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     private TimeSpan _next;
     private TimeSpan _retryAt;
     private bool _isSaving;
+    private bool _hasLoss;                      // and no leader yet
     private Action? _afterNext;                 // waits for the next mark
 
     /// <summary>The mark that <see cref="FindLoss"/> has read, also if it is of another epoch; or null.</summary>
@@ -74,6 +75,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         _found = mark;
         if (mark.Position <= node.Position)
             return null;
+        _hasLoss = true;
         if (mark.Position != long.MaxValue)
             images.SaveMark(mark with { Position = long.MaxValue });
         return mark;
@@ -99,6 +101,13 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// <summary>Stops a node that may not give up entries that all voters lack, or saves a due mark.</summary>
     public void TurnEnded()
     {
+        // From here on this file gets other events than any longer copy has. Until here, that copy could still return.
+        if (_hasLoss && node.Role.Replica.Leader is not null)
+        {
+            _hasLoss = false;
+            Place.OutdateCopies?.Invoke();
+        }
+
         if (Place.Consent is { } advice && node.Role.Replica.Lost is { HasNoCopy: true, State: null } lost)
             thread.Stop(
                 $"no voter has the entries up to {lost.End.Index} that this node once had. They may have been "
@@ -136,7 +145,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);
         mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
-        mark = mark with { Digest = node.Replay.Digest(), IsJournalInside = Place.IsInside };
+        mark = mark with { Digest = node.Replay.Digest(), JournalInside = Place.Inside };
         var then = _afterNext;
         _afterNext = null;
         // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes

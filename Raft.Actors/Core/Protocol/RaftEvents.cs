@@ -217,8 +217,8 @@ internal sealed record HighWaterMark(
     /// <summary>What the next replay must reproduce, or null.</summary>
     public ReplayDigest? Digest { get; init; }
 
-    /// <summary>Whether the events are known to be in a journal inside the data folder.</summary>
-    public bool IsJournalInside { get; init; }
+    /// <summary>The journal's file and table, if they are known to be inside the data folder; or null.</summary>
+    public string? JournalInside { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

@@ -3,17 +3,10 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
 
-/// <summary>Where a node's journal lies. The default is for other plug-ins, of which nothing is known.</summary>
-/// <param name="IsInside">Whether it lies in the data folder, and is not known to have been elsewhere.</param>
-/// <param name="Consent">
-/// What an operator has to do before the node may give up entries that all voters lack; or null if it may.
-/// </param>
-internal readonly record struct JournalPlace(bool IsInside, string? Consent);
-
 /// <summary>What tells the file of a journal from other journals and from its own copies.</summary>
 /// <param name="Identity">A random number in the file, which its copies share; 0 until a node claims it.</param>
 /// <param name="Generation">
-/// A counter in the file. It grows when an operator chooses this copy, and so outdates the other ones.
+/// A counter in the file. It grows when a node continues in this copy after a loss, and so outdates the other ones.
 /// </param>
 /// <param name="Birth">What the file system knows the file by. A rename keeps it, and a copy has another.</param>
 internal sealed record JournalStamp(int Identity, int Generation, string Birth)
@@ -49,12 +42,13 @@ internal sealed record JournalEvidence(JournalStamp Found, long Highest, Journal
 
     /// <summary>
     /// Whether a node must refuse a journal inside its folder. If that lacks entries, it counts as damaged only if the
-    /// mark says that they were written inside. An earlier version does not say so, and another plug-in cannot.
+    /// mark says that they were written there. The mark of an earlier version names no journal.
     /// </summary>
     /// <param name="mark">The node's mark, or null.</param>
+    /// <param name="journal">The file and table of the journal that it has found.</param>
     /// <param name="ledger">What the node has recovered from the journal.</param>
     /// <param name="position">The number of its last event there.</param>
-    public static bool MayBeElsewhere(HighWaterMark? mark, Ledger ledger, long position) =>
-        mark is { IsJournalInside: false, LastLogIndex: > 0 } && mark.Position > position
+    public static bool MayBeElsewhere(HighWaterMark? mark, string journal, Ledger ledger, long position) =>
+        mark is { LastLogIndex: > 0 } && mark.JournalInside != journal && mark.Position > position
         && (ledger.Bootstrap is null || JournalLossDetector.LostEntries(mark, ledger) is not null);
 }

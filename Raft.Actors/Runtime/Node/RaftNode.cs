@@ -189,7 +189,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         JournalPlace place;
         try
         {
-            place = stored?.Guard?.PlaceOf(PersistenceId, _driver.Ledger, LastSequenceNr) ?? default;
+            place = stored?.Guard?.PlaceOf(Journal, PersistenceId, _driver.Ledger, LastSequenceNr) ?? default;
         }
         catch (ConfigurationException refusal)
         {

@@ -84,17 +84,21 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     public string? WhyNotOwn(string id) => IsExempt || EvidenceOf(id)?.IsAnother != true ? null : Refusal(id);
 
     /// <summary>Where the journal of a starting node lies. Ask this before its claim replaces its note.</summary>
+    /// <param name="journal">The plug-in.</param>
     /// <param name="id">The node.</param>
     /// <param name="ledger">What it has recovered from the journal.</param>
     /// <param name="position">The number of its last event.</param>
     /// <exception cref="ConfigurationException">Its journal may be elsewhere.</exception>
-    public JournalPlace PlaceOf(string id, Consensus.Ledger ledger, long position)
+    public JournalPlace PlaceOf(IActorRef journal, string id, Consensus.Ledger ledger, long position)
     {
         if (!IsExempt)
-            return new(IsInside: false, Consent: _notes.Read(id)?.TakesAny == true ? null : Advice(id));
-        return JournalEvidence.MayBeElsewhere(MarkOf(id), ledger, position)
+            return new(
+                Consent: _notes.Read(id)?.TakesAny == true ? null : Advice(id),
+                OutdateCopies: () => Claim(journal, id, isAnother: true));
+        var inside = $"{Path.GetFileName(events.File)}/{events.Name}";
+        return JournalEvidence.MayBeElsewhere(MarkOf(id), inside, ledger, position)
             ? throw new ConfigurationException(Refusal(id))
-            : new(IsInside: true, Consent: null);
+            : new(inside);
     }
 
     /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
@@ -106,7 +110,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>Makes the journal a node's own. The plug-in does that before the caller's next write.</summary>
     /// <param name="journal">The plug-in.</param>
     /// <param name="id">The node.</param>
-    /// <param name="isAnother">Whether the node would refuse this journal.</param>
+    /// <param name="isAnother">Whether the node may have used another one, which it must then refuse.</param>
     public void Claim(IActorRef journal, string id, bool isAnother = false)
     {
         if (isAnother || !IsExempt)
@@ -117,7 +121,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     public bool Note(string id, EventTable journal, bool isAnother)
     {
         var note = _notes.Read(id);
-        if (note?.Stamp?.IsSameFile(journal.Stamp) == true)
+        if (!isAnother && note?.Stamp?.IsSameFile(journal.Stamp) == true)
             return false;
         if (journal.Stamp.Identity == 0)
         {
@@ -207,11 +211,14 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
     }
 
-    /// <summary>A restore saves a snapshot without any event, and leaves an earlier disk's mark in place.</summary>
+    /// <summary>
+    /// A restore saves a snapshot without any event, and leaves an earlier disk's mark in place. The mark of a known
+    /// loss has no number, but it keeps the node from giving the entries up, whichever copy it finds.
+    /// </summary>
     private static long LastEventIn(RecordTable.Reader store, string id) => Math.Max(
         store.HighestNumberOf(id),
         store.MarkOf(id) is { LastLogIndex: > 0 } mark
         && store.Records(id).OfType<LedgerSnapshot>().All(one => one.Bootstrap.Incarnation == mark.Incarnation)
-            ? mark.Position
+            ? mark.Position == long.MaxValue ? 1 : mark.Position
             : 0);
 }

@@ -242,13 +242,15 @@ internal static class EventCodec
         to.Number(8, mark.DivergedAt);
         to.Number(9, mark.IsCopy ? 1 : 0);
         ReplayDigestCodec.Write(to, 10, mark.Digest);
-        to.Number(11, mark.IsJournalInside ? 1 : 0);
+        if (mark.JournalInside is { } journal)
+            to.Text(11, journal);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
     {
         long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
-        bool isCopy = false, isJournalInside = false;
+        var isCopy = false;
+        string? journal = null;
         ReplayDigest? digest = null;
         NodeId? votedFor = null;
         while (from.Next())
@@ -265,7 +267,7 @@ internal static class EventCodec
                 case 8: divergedAt = from.Number(); break;
                 case 9: isCopy = from.Flag(); break;
                 case 10: digest = ReplayDigestCodec.Read(from.Message()); break;
-                case 11: isJournalInside = from.Flag(); break;
+                case 11: journal = from.Text(); break;
                 default: from.Skip(); break;
             }
         }
@@ -275,7 +277,7 @@ internal static class EventCodec
             DivergedAt = divergedAt,
             IsCopy = isCopy,
             Digest = digest,
-            IsJournalInside = isJournalInside,
+            JournalInside = journal,
         };
     }
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Offline;
-using Raft.Actors.Storage;
 
 namespace Raft.Specs.InProcess.Runtime.Storage;
 
@@ -24,17 +23,26 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     public async Task The_last_events_of_its_own_file_are_given_up_only_by_an_operator()
     {
         await MoveAndWrite();
-        using (var file = DiskNode.Open(PathOf("disk/former.db")))
-        {
-            file.Run($"""
-                ATTACH '{PathOf("disk/real.db")}' AS real;
-                DELETE FROM real.event_journal WHERE sequence_nr > (SELECT MAX(sequence_nr) FROM main.event_journal)
-                """);
-        }
+        await Overwrite("disk/real.db", with: "disk/former.db");
 
         Assert.Contains("no voter has the entries", await FailureOf("old", "disk/real.db"));
         await AcceptAny("old");
         Assert.Equal(1, await Read("old", "disk/real.db"));
+    }
+
+    /// <summary>A file that is overwritten in place looks to its node like one on a clone of its disk.</summary>
+    [Fact]
+    public async Task After_a_start_on_a_clone_a_node_takes_a_whole_copy_and_then_refuses_the_clone()
+    {
+        await MoveAndWrite();
+        File.Copy(PathOf("disk/real.db"), PathOf("disk/whole.db"));
+        await Overwrite("disk/real.db", with: "disk/former.db");
+        Assert.Contains("no voter has the entries", await FailureOf("old", "disk/real.db"));
+
+        await RunUntilMark("old", "disk/whole.db", state: 3);
+
+        await Overwrite("disk/whole.db", with: "disk/real.db");
+        await AssertRefused("old", "disk/whole.db");
     }
 
     [Fact]
@@ -67,6 +75,9 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await AssertRefused("old", "disk/real.db");
         Assert.Equal(1, await Read("old", "disk/former.db"));
     }
+
+    private async Task Overwrite(string file, string with) =>
+        await File.WriteAllBytesAsync(PathOf(file), await File.ReadAllBytesAsync(PathOf(with)));
 
     /// <summary>Leaves the state 1 in former.db, and the state 2 in its copy real.db.</summary>
     private async Task MoveAndWrite(int writes = 1)

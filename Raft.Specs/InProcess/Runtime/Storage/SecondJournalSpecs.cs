@@ -214,16 +214,19 @@ public sealed class SecondJournalSpecs : JournalPlaceSpecs
         await AssertRefused("new", "disk/second.db");
     }
 
-    [Fact]
-    public async Task A_node_with_a_forgotten_plugin_does_not_take_the_journal_of_the_folder()
+    [Theory]
+    [InlineData("disk/real.db")]
+    [InlineData("orders.db")]
+    public async Task A_node_with_a_forgotten_plugin_does_not_take_the_journal_of_the_folder(string own)
     {
         await Fill("other", "journal.db");
-        await RunUntilMark("old", "disk/real.db", state: 2);
+        await File.WriteAllBytesAsync(PathOf(own), []);        // a missing file would make the folder keep notes
+        await RunUntilMark("old", own, state: 2);
         ForgetNotes();
 
         Assert.Equal(2, await Read("other", "journal.db"));
         await AssertRefused("old", "journal.db");
-        Assert.Equal(2, await Read("old", "disk/real.db"));
+        Assert.Equal(2, await Read("old", own));
     }
 
     [LinuxFact]

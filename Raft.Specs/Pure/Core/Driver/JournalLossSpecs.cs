@@ -40,6 +40,7 @@ public sealed class JournalLossSpecs
     public void Nodes_that_need_consent_stop_only_if_no_voter_has_the_entries(int damaged, int stopped)
     {
         List<string> reasons = [];
+        List<SimulatedNode> outdated = [];
         var cluster = new SimulatedCluster(3) { OnStop = Added };
         var leader = cluster.Elect();
         cluster.Ask(leader, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
@@ -52,7 +53,7 @@ public sealed class JournalLossSpecs
 
         foreach (var node in cluster.All)
         {
-            node.JournalPlace = new JournalPlace(IsInside: false, Consent: "Mount the disk");
+            node.JournalPlace = new JournalPlace(Consent: "Mount the disk", OutdateCopies: () => outdated.Add(node));
             cluster.Restart(node);
         }
 
@@ -61,6 +62,8 @@ public sealed class JournalLossSpecs
         Assert.Equal(stopped, reasons.Count);
         Assert.All(reasons, one => Assert.Matches($"no voter has the entries up to {last} .*Mount the disk", one));
         Assert.All(cluster.All.Where(node => node.IsUp), node => Assert.True(node.AppliedIndex > last));
+        // A node that has stopped can still go back to its right disk, but a repaired one must not.
+        Assert.Equal(cluster.All.Take(damaged - stopped), outdated.OrderBy(node => node.Ordinal));
 
         bool Added(string reason)
         {
