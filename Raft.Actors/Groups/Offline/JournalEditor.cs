@@ -120,12 +120,11 @@ internal sealed class JournalEditor : UntypedPersistentActor
     private void Claim()
     {
         var guard = JournalGuard.Of(Context.System.Settings.Config, _job.Settings);
-        var isAnother = guard?.WhyNotOwn(PersistenceId) is not null;
-        if (isAnother)
+        if (guard?.WhyNotOwn(PersistenceId) is not null)
             Context.GetLogger().Warning(
                 "{0} continues with another journal than before, without the writes that only the former one has. "
                 + "It will refuse that one if its disk is mounted later", PersistenceId);
-        guard?.Claim(Journal, PersistenceId, isAnother);
+        guard?.Claim(Journal, PersistenceId, outdatesCopies: true);
     }
 
     private void Finish() => _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, null));

@@ -173,8 +173,8 @@ internal sealed class EventTable : IDisposable
     /// <summary>Stores a new identity in the <see cref="Stamp"/>.</summary>
     public void CreateIdentity() => SetInHeader("application_id", Random.Shared.Next(1, int.MaxValue));
 
-    /// <summary>Stores the next generation in the <see cref="Stamp"/>.</summary>
-    public void OutdateCopies() => SetInHeader("user_version", Stamp.Generation + 1);
+    /// <summary>Stores a generation in the <see cref="Stamp"/>.</summary>
+    public void SetGeneration(int generation) => SetInHeader("user_version", generation);
 
     /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
     public bool Shrink(bool keepsRoom = true) => _file.Shrink(keepsRoom);

@@ -94,7 +94,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         if (!IsExempt)
             return new(
                 Consent: _notes.Read(id)?.TakesAny == true ? null : Advice(id),
-                OutdateCopies: () => Claim(journal, id, isAnother: true));
+                OutdateCopies: () => Claim(journal, id, outdatesCopies: true));
         var inside = $"{Path.GetFileName(events.File)}/{events.Name}";
         return JournalEvidence.MayBeElsewhere(MarkOf(id), inside, ledger, position)
             ? throw new ConfigurationException(Refusal(id))
@@ -110,18 +110,18 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>Makes the journal a node's own. The plug-in does that before the caller's next write.</summary>
     /// <param name="journal">The plug-in.</param>
     /// <param name="id">The node.</param>
-    /// <param name="isAnother">Whether the node may have used another one, which it must then refuse.</param>
-    public void Claim(IActorRef journal, string id, bool isAnother = false)
+    /// <param name="outdatesCopies">Whether the node must refuse all other copies of this journal from now on.</param>
+    public void Claim(IActorRef journal, string id, bool outdatesCopies = false)
     {
-        if (isAnother || !IsExempt)
-            journal.Tell(new SqliteJournal.ClaimedBy(id, this, isAnother));
+        if (!IsExempt)
+            journal.Tell(new SqliteJournal.ClaimedBy(id, this, outdatesCopies));
     }
 
     /// <summary>Carries out a claim, on the plug-in's thread. Returns whether the note has asked for it.</summary>
-    public bool Note(string id, EventTable journal, bool isAnother)
+    public bool Note(string id, EventTable journal, bool outdatesCopies)
     {
         var note = _notes.Read(id);
-        if (!isAnother && note?.Stamp?.IsSameFile(journal.Stamp) == true)
+        if (!outdatesCopies && note?.Stamp?.IsSameFile(journal.Stamp) == true)
             return false;
         if (journal.Stamp.Identity == 0)
         {
@@ -132,8 +132,8 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
 
         // The former journal may be a longer copy of this one. Its events must never meet the snapshots that follow.
-        if (isAnother || note?.TakesAny == true)
-            journal.OutdateCopies();
+        if (outdatesCopies || note?.TakesAny == true)
+            journal.SetGeneration(_notes.NextGeneration(journal.Stamp.Generation));
         _notes.Write(id, journal.Stamp);
         return note?.TakesAny == true;
     }

@@ -18,6 +18,9 @@ internal sealed class JournalNotes(string snapshots)
     /// <summary>What an operator writes into a note, so that the node takes the next journal that it finds.</summary>
     private const string Any = "any";
 
+    // A hidden file, so that an operator who writes into all notes leaves it alone.
+    private const string LastGeneration = ".generation";
+
     private const int MostBytes = 128;
 
     private string Folder => snapshots + "-journals";
@@ -26,7 +29,9 @@ internal sealed class JournalNotes(string snapshots)
     public bool AreKept => Directory.Exists(Folder);
 
     /// <summary>The nodes that have a note.</summary>
-    public List<string> Ids => AreKept ? [.. new DirectoryInfo(Folder).GetFiles().Select(file => file.Name)] : [];
+    public List<string> Ids => AreKept
+        ? [.. new DirectoryInfo(Folder).GetFiles().Select(file => file.Name).Where(name => name != LastGeneration)]
+        : [];
 
     /// <summary>Makes all nodes of these snapshots keep notes.</summary>
     public void Keep()
@@ -36,27 +41,21 @@ internal sealed class JournalNotes(string snapshots)
     }
 
     /// <summary>A node's note. Null if it is missing or unreadable.</summary>
-    public JournalNote? Read(string id)
+    public JournalNote? Read(string id) => TextOf(id).Split(' ') switch
     {
-        try
-        {
-            var text = new FileInfo(FileOf(id)) is { Exists: true, Length: <= MostBytes } file
-                ? File.ReadAllText(file.FullName).Trim()
-                : "";
-            return text.Split(' ') switch
-            {
-                [Any] => new JournalNote(Stamp: null),
-                [var first, var second, var birth] when NumberIn(first) is { } identity
-                    && NumberIn(second) is { } generation => new JournalNote(new(identity, generation, birth)),
-                _ => null,
-            };
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        [Any] => new JournalNote(Stamp: null),
+        [var first, var second, var birth] when NumberIn(first) is { } identity && NumberIn(second) is { } generation =>
+            new JournalNote(new(identity, generation, birth)),
+        _ => null,
+    };
 
-        static int? NumberIn(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var n) ? n : null;
+    /// <summary>A generation above a journal's own, and above all that its copies have got from this folder.</summary>
+    public int NextGeneration(int own)
+    {
+        Keep();
+        var next = Math.Max(own, NumberIn(TextOf(LastGeneration)) ?? 0) + 1;
+        DurableFile.Write(FileOf(LastGeneration), Encoding.UTF8.GetBytes(next.ToString(CultureInfo.InvariantCulture)));
+        return next;
     }
 
     /// <summary>
@@ -76,4 +75,20 @@ internal sealed class JournalNotes(string snapshots)
     public void Delete(string id) => DurableFile.Delete(FileOf(id));
 
     public string FileOf(string id) => Path.Combine(Folder, id);
+
+    private static int? NumberIn(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var n) ? n : null;
+
+    private string TextOf(string name)
+    {
+        try
+        {
+            return new FileInfo(FileOf(name)) is { Exists: true, Length: <= MostBytes } file
+                ? File.ReadAllText(file.FullName).Trim()
+                : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
 }

@@ -289,7 +289,7 @@ public sealed class SqliteJournal : ActorBase
         try
         {
             _opened?.Verify();                  // after a late mount, the open file is not the one at its path
-            if (claim.Guard.Note(claim.PersistenceId, Events, claim.IsAnother))
+            if (claim.Guard.Note(claim.PersistenceId, Events, claim.OutdatesCopies))
                 Context.GetLogger().Warning(
                     "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
                     claim.PersistenceId, Events.File);
@@ -351,7 +351,7 @@ public sealed class SqliteJournal : ActorBase
     internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
 
     /// <summary>Records that a node uses this journal.</summary>
-    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard, bool IsAnother)
+    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard, bool OutdatesCopies)
         : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.

@@ -76,6 +76,33 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         Assert.Equal(1, await Read("old", "disk/former.db"));
     }
 
+    [Fact]
+    public async Task After_an_operator_has_corrected_the_choice_the_node_refuses_the_first_one()
+    {
+        await MoveAndWrite();
+        await AcceptAny("old");
+        await RunUntilMark("old", "disk/former.db", state: 3, writes: 30);
+        await AcceptAny("old");
+        await RunUntilMark("old", "disk/real.db", state: 4);
+
+        await AssertRefused("old", "disk/former.db");
+        Assert.Equal(4, await Read("old", "disk/real.db"));
+    }
+
+    [Fact]
+    public async Task After_a_recovery_on_a_clone_the_node_refuses_the_original()
+    {
+        await MoveAndWrite();
+        File.Copy(PathOf("disk/real.db"), PathOf("disk/whole.db"));
+        await Overwrite("disk/real.db", with: "disk/former.db");
+        await using (var host = Host("disk/real.db"))
+            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+
+        await Overwrite("disk/real.db", with: "disk/whole.db");
+
+        await AssertRefused("old", "disk/real.db");
+    }
+
     private async Task Overwrite(string file, string with) =>
         await File.WriteAllBytesAsync(PathOf(file), await File.ReadAllBytesAsync(PathOf(with)));
 
