@@ -32,12 +32,10 @@ public sealed partial class LabSpecs : IDisposable
             Assert.Equal([1, 2, 3], new[] { first, second, last }.Order());
             Assert.Equal($"LEADER => {Address(first)}\nLEADER IS NOW NODE {first}\n", Text($"task2_node{first}.txt"));
             var until = Follows(first) + Often("LEADER => None");
-            Assert.Matches(
-                $"\\A{until}{Once($"LEADER => {Address(second)}")}{Once($"LEADER IS NOW NODE {second}")}\\z",
-                Text($"task2_node{second}.txt"));
-            Assert.Matches(
-                $"\\A{until}{Follows(second)}{Often("LEADER => None", least: 3)}\\z",
-                Text($"task2_node{last}.txt"));
+            AssertLines(
+                $"task2_node{second}.txt",
+                $"{until}{Once($"LEADER => {Address(second)}")}{Once($"LEADER IS NOW NODE {second}")}");
+            AssertLines($"task2_node{last}.txt", $"{until}{Follows(second)}{Often("LEADER => None", least: 3)}");
         }
     }
 
@@ -52,13 +50,10 @@ public sealed partial class LabSpecs : IDisposable
 
             var (first, second) = (NodeOf(events, "written", 0), NodeOf(events, "written", 1));
             log = Replicated(log, "data_id", $"{first}", $"{second}");
-            Assert.Matches(
-                $"\\A{Wrote(first)}{Follows(second)}\\z", Text($"task3_node{first}.txt"));
+            AssertLines($"task3_node{first}.txt", $"{Wrote(first)}{Follows(second)}");
             var until = Follows(first) + Often("LEADER => None");
-            Assert.Matches(
-                $"\\A{until}{Wrote(second)}\\z", Text($"task3_node{second}.txt"));
-            Assert.Matches(
-                $"\\A{until}{Follows(second)}\\z", Text($"task3_node{6 - first - second}.txt"));
+            AssertLines($"task3_node{second}.txt", $"{until}{Wrote(second)}");
+            AssertLines($"task3_node{6 - first - second}.txt", $"{until}{Follows(second)}");
         }
     }
 
@@ -74,9 +69,9 @@ public sealed partial class LabSpecs : IDisposable
             $"LEADER => {Address(first)}\nLEADER -> {first}\ndone writing data_id\ndone writing data\n",
             Text($"task3_node{first}.txt"));
         Assert.Equal($$"""{"data_id": {{first}}}""", Text($"{FilesOf(first)}.state_machine"));
-        Assert.Matches(
-            $"\\A{Follows(first)}{Often("LEADER => None")}{Follows(second)}{Often("LEADER => None")}\\z",
-            Text($"task3_node{6 - first - second}.txt"));
+        AssertLines(
+            $"task3_node{6 - first - second}.txt",
+            $"{Follows(first)}{Often("LEADER => None")}{Follows(second)}{Often("LEADER => None")}");
     }
 
     [Fact]
@@ -90,12 +85,11 @@ public sealed partial class LabSpecs : IDisposable
         const string note = "Leader is now: ";
         var until = Follows(first, note) + Once(note + "None");
         var done = Once("Done writing VARIABLE") + Once("Check the .log and .state_machine files!");
-        Assert.Matches(
-            $"\\A{Once(note + Address(first))}{done}{Follows(second, note)}\\z", Text($"node{first}_CUSTOMLOG.log"));
-        var last = Text($"node{6 - first - second}_CUSTOMLOG.log");
-        Assert.Matches($"\\A{until}{Follows(second, note)}\\z", last);
-        Assert.DoesNotMatch(RepeatedLine(), last);
-        Assert.Matches($"\\A{until}{Once(note + Address(second))}{done}\\z", Text($"node{second}_CUSTOMLOG.log"));
+        AssertLines($"node{first}_CUSTOMLOG.log", $"{Once(note + Address(first))}{done}{Follows(second, note)}");
+        var last = $"node{6 - first - second}_CUSTOMLOG.log";
+        AssertLines(last, $"{until}{Follows(second, note)}");
+        Assert.DoesNotMatch(RepeatedLine(), Text(last));
+        AssertLines($"node{second}_CUSTOMLOG.log", $"{until}{Once(note + Address(second))}{done}");
     }
 
     [Fact]
@@ -209,6 +203,10 @@ public sealed partial class LabSpecs : IDisposable
 
     private static int NodeOf(List<JsonElement> events, string kind, int which) =>
         events.Where(e => KindOf(e) == kind).ElementAt(which).GetProperty("node").GetInt32();
+
+    /// <summary>Shows the whole file after a failure, which <c>Assert.Matches</c> would cut off.</summary>
+    private void AssertLines(string file, string pattern) => Assert.True(
+        Regex.IsMatch(Text(file), $"\\A{pattern}\\z"), $"{file} does not match {pattern}:\n{Text(file)}");
 
     private string Text(string file) => File.ReadAllText(Path.Combine(_folder, file));
 
