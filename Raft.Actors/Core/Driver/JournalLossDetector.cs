@@ -98,16 +98,21 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         return lost;
     }
 
+    /// <summary>
+    /// Call this before a turn writes its events. Once a leader repairs this file, it gets other events than any longer
+    /// copy has. Until then, that copy can still return.
+    /// </summary>
+    public void OutdateCopiesIfDue()
+    {
+        if (!_hasLoss || node.Role.Replica.Leader is null)
+            return;
+        _hasLoss = false;
+        Place.OutdateCopies?.Invoke();
+    }
+
     /// <summary>Stops a node that may not give up entries that all voters lack, or saves a due mark.</summary>
     public void TurnEnded()
     {
-        // From here on this file gets other events than any longer copy has. Until here, that copy could still return.
-        if (_hasLoss && node.Role.Replica.Leader is not null)
-        {
-            _hasLoss = false;
-            Place.OutdateCopies?.Invoke();
-        }
-
         if (Place.Consent is { } advice && node.Role.Replica.Lost is { HasNoCopy: true, State: null } lost)
             thread.Stop(
                 $"no voter has the entries up to {lost.End.Index} that this node once had. They may have been "

@@ -300,6 +300,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     private void Save(Turn turn)
     {
+        _mark.OutdateCopiesIfDue();
         _unsaved = turn.Unsaved();
         if (_unsaved.Count == 0)
         {

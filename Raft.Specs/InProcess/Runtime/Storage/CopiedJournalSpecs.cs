@@ -90,6 +90,22 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     }
 
     [Fact]
+    public async Task A_damaged_counter_of_generations_does_not_let_the_former_journal_return()
+    {
+        await MoveAndWrite();
+        await AcceptAny("old");
+        await RunUntilMark("old", "disk/real.db", state: 3);
+        File.Copy(PathOf("disk/real.db"), PathOf("disk/short.db"));
+        await RunUntilMark("old", "disk/real.db", state: 4, writes: 20);
+        await File.WriteAllTextAsync(PathOf("snapshots.db-journals/.generation"), "\0\0");
+
+        await AcceptAny("old");
+        await RunUntilMark("old", "disk/short.db", state: 5);
+
+        await AssertRefused("old", "disk/real.db");
+    }
+
+    [Fact]
     public async Task After_a_recovery_on_a_clone_the_node_refuses_the_original()
     {
         await MoveAndWrite();

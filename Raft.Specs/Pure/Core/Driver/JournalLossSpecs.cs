@@ -1,3 +1,4 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
@@ -31,6 +32,33 @@ public sealed class JournalLossSpecs
         cluster.Restart(node);
 
         Assert.True(node.Replica.LacksEntries, "the node has forgotten that it lost an acknowledged entry");
+    }
+
+    /// <summary>A crash right after that write would otherwise let a copy without the new entries return.</summary>
+    [Fact]
+    public void A_repair_outdates_the_other_copies_before_it_writes_its_first_entry()
+    {
+        var cluster = new SimulatedCluster(3);
+        var leader = cluster.Elect();
+        var node = cluster.All.First(one => one != leader);
+        cluster.Ask(leader, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
+        cluster.Run(TimeSpan.FromSeconds(2));
+        var log = leader.Replica.Ledger.Log;
+        var lost = log[log.LastIndex];
+        node.Crash();
+        node.Disk.LoseLast(1);
+        List<long> endsWhenOutdated = [];
+        node.JournalPlace = new JournalPlace(OutdateCopies: () => endsWhenOutdated.Add(node.Disk.LastIndex));
+        cluster.Restart(node);
+
+        // The first message that the node gets from the leader already has the entry.
+        node.Tell(new Received(
+            leader.Id, new AppendEntries(lost.Term, lost.Index - 1, lost.Term, [lost], 0, 0, 0),
+            leader.Replica.Ledger.Bootstrap!.Incarnation));
+        cluster.Run(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([lost.Index - 1], endsWhenOutdated);
+        Assert.False(node.Replica.LacksEntries);
     }
 
     [Theory]

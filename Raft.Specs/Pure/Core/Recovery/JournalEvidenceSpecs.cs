@@ -1,4 +1,7 @@
+using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Protocol;
+using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Core.Recovery;
 
@@ -54,6 +57,28 @@ public sealed class JournalEvidenceSpecs
     [Fact]
     public void A_node_without_any_record_takes_every_journal() =>
         Assert.False(new JournalEvidence(Unclaimed, Highest: 0, Own, LastEvent: null).IsAnother);
+
+    [Theory]
+    [InlineData("journal.db/events", false)]    // it is damaged, and a leader repairs it
+    [InlineData("other.db/events", true)]
+    [InlineData(null, true)]                    // the mark of an earlier version
+    public void A_journal_inside_the_folder_may_lack_entries_only_if_the_mark_names_it(string? named, bool isRefused)
+    {
+        var ledger = new SimulatedCluster(1).Elect().Replica.Ledger;
+        var whole = new HighWaterMark(
+            ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, Position: 10, ledger.Term, null, ledger.Log.LastTerm,
+            ledger.Log.LastIndex);
+        whole = whole with { JournalInside = named };
+        var longer = whole with { LastLogIndex = whole.LastLogIndex + 1 };
+
+        Assert.Equal(isRefused, MayBeElsewhere(longer, ledger, position: 9));
+        Assert.Equal(isRefused, MayBeElsewhere(whole, new Ledger(), position: 0));
+        Assert.False(MayBeElsewhere(whole, ledger, position: 9));       // its last event was no entry
+        Assert.False(MayBeElsewhere(longer, ledger, position: 11));     // a leader has replaced its entries since
+    }
+
+    private static bool MayBeElsewhere(HighWaterMark mark, Ledger ledger, long position) =>
+        JournalEvidence.MayBeElsewhere(mark, "journal.db/events", ledger, position);
 
     private static bool Refuses(JournalStamp found, long highest) =>
         new JournalEvidence(found, highest, Own, LastEvent: 10).IsAnother;

@@ -2,6 +2,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Specs.Pure.Core.Consensus;
 using Raft.Specs.Pure.Core.Driver;
+using Raft.Specs.Pure.Core.Recovery;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
@@ -159,6 +160,15 @@ internal static partial class MutantList
         new("forgets at the next restart that its journal lost anything", nameof(JournalLossDetector),
             "            images.SaveMark(mark with { Position = long.MaxValue });\n",
             "            _ = mark;\n") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("gives lost entries up without an operator's consent", nameof(LostEntries),
+            "!LacksState && NeedsConsent &&",
+            "LacksState && NeedsConsent &&") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("takes an outdated copy of its journal", nameof(JournalEvidence),
+            "Found.Generation < Noted.Generation",
+            "Found.Generation < 0") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
+        new("takes a short journal in its folder for its own", nameof(JournalEvidence),
+            "mark.JournalInside != journal",
+            "mark.JournalInside == journal") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
         new("stands for election without what its disk lost", nameof(Replica),
             "!IsStopping && !Installing && !LacksEntries", "!Installing"),
 
