@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Net.Http.Json;
 using Raft.Specs.Tools.Fixtures;
 using Xunit.Abstractions;
@@ -59,6 +60,10 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         await Task.Delay(Pause);
         paused.Signal("CONT");
         await Serves("a pause of the leader");
+        // On a busy machine this also happens by itself, when the first seed node reaches nobody in time.
+        await _processes[0].DisposeAsync();
+        Start(0, seeds: 1);
+        await Serves("the first seed node has formed a cluster of its own");
         foreach (var member in Members)
         {
             _processes[member].Signal("TERM");
@@ -129,12 +134,15 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         return Array.FindIndex(_ports, port => group!.Leader == $"127.0.0.1-{port.Akka}");
     }
 
-    // As a service manager, it starts a process again that has ended: Akka.Cluster downs the paused member.
+    // As Kubernetes does, it restarts a process that has ended, such as the paused member that Akka.Cluster has downed,
+    // and one that fails its liveness probe.
     private Task Until(string what, Func<Task<bool>> holds) => Wait.Until(what, async () =>
     {
         await Task.Delay(200);
-        foreach (var member in Members.Where(member => _processes[member].HasExited))
+        var fails = await Task.WhenAll(Members.Select(FailsProbe));
+        foreach (var member in Members.Where(member => _processes[member].HasExited || fails[member]))
         {
+            output.WriteLine($"member {member} restarts, because it {(fails[member] ? "is not live" : "has ended")}");
             await _processes[member].DisposeAsync();
             Start(member);
         }
@@ -161,14 +169,22 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
 
     private Task<Line[]?[]> Projections() => Task.WhenAll(Members.Select(member => Get<Line[]>(member, "statement")));
 
-    private async Task<T?> Get<T>(int member, string path, object? posted = null)
+    private Task<bool> FailsProbe(int member) => Request(
+        member, "health/live", null, response => Task.FromResult(
+            response.StatusCode == HttpStatusCode.ServiceUnavailable));
+
+    private Task<T?> Get<T>(int member, string path, object? posted = null) => Request(
+        member, path, posted,
+        async response => response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>() : default);
+
+    private async Task<T?> Request<T>(int member, string path, object? posted, Func<HttpResponseMessage, Task<T>> read)
     {
         var address = new Uri($"http://127.0.0.1:{_ports[member].Http}/{path}");
         try
         {
             using var response =
                 await (posted is null ? _http.GetAsync(address) : _http.PostAsJsonAsync(address, posted));
-            return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>() : default;
+            return await read(response);
         }
         catch (Exception down)
             when (down is HttpRequestException or TaskCanceledException or System.Net.Sockets.SocketException)
@@ -188,12 +204,14 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         await _folder.Dotnet("build", "-o", "app", "-v", "q", $"-p:RestorePackagesPath={_folder.Path}/obj/packages");
     }
 
-    private void Start(int member) => _processes[member] = HostProcess.StartFile(
+    private void Start(int member) => Start(member, seeds: Voters);
+
+    private void Start(int member, int seeds) => _processes[member] = HostProcess.StartFile(
         "dotnet",
         [
             $"{_folder.Path}/app/Accounts.dll", $"--contentRoot={_folder.Path}/app", $"--port={_ports[member].Akka}",
             $"--urls=http://127.0.0.1:{_ports[member].Http}", "--host=127.0.0.1", "--environment=Production",
-            $"--seeds={string.Join(',', _ports[..Voters].Select(port => $"127.0.0.1:{port.Akka}"))}",
+            $"--seeds={string.Join(',', _ports[..seeds].Select(port => $"127.0.0.1:{port.Akka}"))}",
             "--operatorToken=my-token", "--raft:snapshot:everyEntries=300", "--raft:autopilot:bootstrapExpect=3",
             "--raft:founders=all",
             .. member < Voters ? [$"--raft:dataFolder={_folder.Path}/data/{member}"] : Array.Empty<string>(),
