@@ -29,10 +29,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly TurnOutput _output;
     private readonly WriteBypass _bypass;
     private readonly NodeTimer _timer;
+    private readonly JournalWrite _write;
     private Turn? _writing;                     // the turn whose events the journal writes now
-    private IReadOnlyList<RaftEvent> _unsaved = [];
-    private TimeSpan? _writingSince;            // null: the journal has answered every write
-    private StorageDeadline _writeDeadline;
     private bool _isWorking;
     private bool _isStopped;
     private bool _isSuspended;
@@ -70,6 +68,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
         (_disk, _timer) = (new SlowDisk(this, effects), new NodeTimer(this, effects));
+        _write = new JournalWrite(this, effects);
         _bypass = new WriteBypass(this, _server, _snapshots, _output, _observer);
     }
 
@@ -158,9 +157,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _requests.RefuseOverdue(now);
         if (!_isSuspended)
             _timers.Fire(Receive);
-        if (_writingSince is not null && _writeDeadline.HasPassed(now))
-            StopForStorage(
-                $"the journal has not responded to a write for {Settings.JournalDeadline.TotalSeconds:0.#} s");
+        if (_write.WhyOverdue(now) is { } overdue)
+            StopForStorage(overdue);
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
             Take(NodeInput.Of(role.Wake.Signal));
         Arm();
@@ -171,9 +169,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     {
         if (_isStopped)
             return;
-        var took = Now - _writingSince!.Value;
-        _writingSince = null;
-        Position += _unsaved.Count;
+        var (events, took) = _write.End();
+        Position += events.Count;
         if (_isSuspended)
         {
             _writing = null;
@@ -183,13 +180,13 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
         if (_writing is not { } turn)
         {
-            foreach (var happened in _unsaved)
+            foreach (var happened in events)
                 Ledger.Apply(happened);
             BeforeFirstRole(BecomeFollower);
             return;
         }
 
-        _observer.Wrote(_unsaved, took);
+        _observer.Wrote(events, took);
         _writing = null;
         _isWorking = true;
         turn.Saved();
@@ -240,7 +237,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     // Whether reads may overtake the journal write in progress. They may not during the first replay after a start,
     // because the turn that commits the old entries applies them only after its write.
-    private bool LetsReadsPass => _writing is { } turn && _writingSince is { } since && !_isWorking && !_isSuspended
+    private bool LetsReadsPass => _writing is { } turn && _write.Since is { } since && !_isWorking && !_isSuspended
         && !_bypass.IsBusy && !_serving.Latest.Has(Blockers.NotReplayed) && Role.LetsReadsPass(turn, Now - since);
 
     private void Work()
@@ -301,23 +298,21 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void Save(Turn turn)
     {
         _mark.OutdateCopiesIfDue();
-        _unsaved = turn.Unsaved();
-        if (_unsaved.Count == 0)
+        var events = turn.Unsaved();
+        if (events.Count == 0)
         {
             Finish(turn);
             return;
         }
 
         _writing = turn;
-        _observer.Writes(_unsaved, Role);
-        Write(_unsaved);
+        _observer.Writes(events, Role);
+        Write(events);
     }
 
     private void Write(IReadOnlyList<RaftEvent> events)
     {
-        var now = Now;
-        (_unsaved, _writingSince, _writeDeadline) = (events, now, new(Settings.JournalDeadline, now));
-        _effects.Write(events);
+        _write.Begin(events);
         Arm();
     }
 
@@ -356,8 +351,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public void Arm()
     {
         var at = _requests.DueAt;
-        if (_writingSince is not null)
-            at = Earlier(at, _writeDeadline.DueAt);
+        if (_write.DueAt is { } deadline)
+            at = Earlier(at, deadline);
         else if (Role is not null && !_isSuspended)
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
