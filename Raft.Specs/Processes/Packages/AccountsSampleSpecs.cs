@@ -30,6 +30,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     private readonly (int Http, int Akka)[] _ports = [.. Members.Select(_ => (FreePort.Next(), FreePort.Next()))];
     private readonly Dictionary<int, HostProcess> _processes = [];
     private readonly ConcurrentQueue<Receipt> _acknowledged = [];
+    private readonly HashSet<int> _notLive = [];
     private readonly List<Line[]> _projections = [];
     private readonly Stopwatch _clock = Stopwatch.StartNew();
 
@@ -63,6 +64,8 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
         // On a busy machine this also happens by itself, when the first seed node reaches nobody in time.
         await _processes[0].DisposeAsync();
         Start(0, seeds: 1);
+        _notLive.Clear();
+        await Until("the lone seed node fails its liveness probe", () => Task.FromResult(_notLive.Contains(0)));
         await Serves("the first seed node has formed a cluster of its own");
         foreach (var member in Members)
         {
@@ -140,6 +143,7 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
     {
         await Task.Delay(200);
         var fails = await Task.WhenAll(Members.Select(FailsProbe));
+        _notLive.UnionWith(Members.Where(member => fails[member]));
         foreach (var member in Members.Where(member => _processes[member].HasExited || fails[member]))
         {
             output.WriteLine($"member {member} restarts, because it {(fails[member] ? "is not live" : "has ended")}");
