@@ -19,7 +19,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     private TimeSpan _next;
     private TimeSpan _retryAt;
     private bool _isSaving;
-    private bool _hasLoss;                      // and no leader yet
+    private bool _hasLoss;                      // and its copies can still return
     private Action? _afterNext;                 // waits for the next mark
 
     /// <summary>The mark that <see cref="FindLoss"/> has read, also if it is of another epoch; or null.</summary>
@@ -99,12 +99,12 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     }
 
     /// <summary>
-    /// Call this before a turn writes its events. Once a leader repairs this file, it gets other events than any longer
-    /// copy has. Until then, that copy can still return.
+    /// Call this before a turn writes its events. Once the node votes or follows a leader, this file has promises that
+    /// any longer copy lacks. Until then, that copy can still return.
     /// </summary>
-    public void OutdateCopiesIfDue()
+    public void OutdateCopiesIfDue(IReadOnlyList<RaftEvent> events)
     {
-        if (!_hasLoss || node.Role.Replica.Leader is null)
+        if (!_hasLoss || (node.Role.Replica.Leader is null && !events.OfType<VoteCast>().Any()))
             return;
         _hasLoss = false;
         Place.OutdateCopies?.Invoke();

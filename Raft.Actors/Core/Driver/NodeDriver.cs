@@ -297,8 +297,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     private void Save(Turn turn)
     {
-        _mark.OutdateCopiesIfDue();
         var events = turn.Unsaved();
+        _mark.OutdateCopiesIfDue(events);
         if (events.Count == 0)
         {
             Finish(turn);

@@ -90,7 +90,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     }
 
     [Fact]
-    public async Task A_damaged_counter_of_generations_does_not_let_the_former_journal_return()
+    public async Task A_copy_of_the_same_generation_is_outdated_although_the_counter_is_damaged()
     {
         await MoveAndWrite();
         await AcceptAny("old");

@@ -61,6 +61,36 @@ public sealed class JournalLossSpecs
         Assert.False(node.Replica.LacksEntries);
     }
 
+    /// <summary>On a copy without that vote, the node could vote for another candidate in the same term.</summary>
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_vote_outdates_the_other_copies_and_a_refused_one_does_not(int candidateLacks, bool isGranted)
+    {
+        var cluster = new SimulatedCluster(3);
+        var candidate = cluster.Elect();
+        var node = cluster.All.First(one => one != candidate);
+        cluster.Ask(candidate, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
+        cluster.Run(TimeSpan.FromSeconds(2));
+        var ledger = candidate.Replica.Ledger;
+        var (term, (lastTerm, lastIndex)) = (ledger.Term, ledger.Log.End);
+        foreach (var one in cluster.All)
+            one.Crash();
+        node.Disk.LoseLast(1);
+        List<long> termsWhenOutdated = [];
+        node.JournalPlace = new JournalPlace(OutdateCopies: () => termsWhenOutdated.Add(node.Disk.Term));
+        cluster.Restart(node);
+        cluster.Run(TimeSpan.FromSeconds(5));
+
+        node.Tell(new Received(
+            candidate.Id, new RequestVote(term + 1, lastIndex - candidateLacks, lastTerm),
+            ledger.Bootstrap!.Incarnation));
+        cluster.Run(TimeSpan.FromSeconds(1));
+
+        Assert.Equal((term + 1, isGranted), (node.Disk.Term, node.Disk.Vote == candidate.Id));
+        Assert.Equal(isGranted ? [term] : [], termsWhenOutdated);
+    }
+
     [Theory]
     [InlineData(1, 0)]
     [InlineData(2, 0)]

@@ -160,6 +160,8 @@ internal static partial class MutantList
         new("forgets at the next restart that its journal lost anything", nameof(JournalLossDetector),
             "            images.SaveMark(mark with { Position = long.MaxValue });\n",
             "            _ = mark;\n") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("can return to a copy of its journal that lacks its vote", nameof(JournalLossDetector),
+            " && !events.OfType<VoteCast>().Any()", "") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("gives lost entries up without an operator's consent", nameof(LostEntries),
             "!LacksState && NeedsConsent &&",
             "LacksState && NeedsConsent &&") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
