@@ -33,10 +33,13 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
             ? TimeSpan.MaxValue
         : StateTrust.Of(_latest ?? _found) != node.Comparison.StateTrust || _afterNext is not null ? _retryAt
-        : (replica.LacksEntries || _latest?.Position == node.Position) && HasDigest ? TimeSpan.MaxValue
+        : (replica.LacksEntries ? HasVote : _latest?.Position == node.Position) && HasDigest ? TimeSpan.MaxValue
         : _next;
 
     private bool HasDigest => ReferenceEquals((_latest ?? _found)?.Digest, node.Replay.Digest());
+
+    private bool HasVote =>
+        (_latest ?? _found) is not { } mark || (mark.Term, mark.VotedFor) == (node.Ledger.Term, node.Ledger.VotedFor);
 
     /// <summary>Whether a mark is of the disk and the epoch of a ledger.</summary>
     public static bool BelongsTo(HighWaterMark mark, Ledger ledger) =>
@@ -64,16 +67,19 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             : StateTrust.Of(_found);
 
     /// <summary>
-    /// Reads the mark, and returns it if the journal has fewer events. The mark then stays the same over restarts until
-    /// the log has the lost entries again. This method blocks.
+    /// Reads the mark, and returns it if the journal falls short of it. The mark then keeps its end of the log over
+    /// restarts, until the log has the lost entries again. This method blocks.
     /// </summary>
-    public HighWaterMark? FindLoss()
+    /// <param name="mayHaveDroppedLog">Whether a repair may have emptied the log on purpose.</param>
+    public HighWaterMark? FindLoss(bool mayHaveDroppedLog)
     {
         Stored = images.LoadMark();
         if (Stored is not { } mark || !BelongsTo(mark, node.Ledger))
             return null;
         _found = mark;
-        if (mark.Position <= node.Position)
+        // Another copy of the journal can have more events, and still lack what the node has promised.
+        if (mark.Position <= node.Position && MissingTermAndVote(mark).Count == 0
+            && (mayHaveDroppedLog || !LacksEntriesOfItsTerm(mark)))
             return null;
         _hasLoss = true;
         if (mark.Position != long.MaxValue)
@@ -90,12 +96,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them. If no voter has them, "
             + $"it {(Place.Consent is null ? "continues without them" : "stops")}. Check the disk", null);
-        List<RaftEvent> lost = [];
-        if (mark.Term > ledger.Term)
-            lost.Add(new TermStarted(mark.Term));
-        if (mark.VotedFor is { } vote && (lost.Count > 0 || (mark.Term == ledger.Term && ledger.VotedFor is null)))
-            lost.Add(new VoteCast(mark.Term, vote));
-        return lost;
+        return MissingTermAndVote(mark);
     }
 
     /// <summary>
@@ -138,14 +139,28 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         thread.Arm();
     }
 
+    private List<RaftEvent> MissingTermAndVote(HighWaterMark mark)
+    {
+        var ledger = node.Ledger;
+        List<RaftEvent> lost = [];
+        if (mark.Term > ledger.Term)
+            lost.Add(new TermStarted(mark.Term));
+        if (mark.VotedFor is { } vote && (lost.Count > 0 || (mark.Term == ledger.Term && ledger.VotedFor is null)))
+            lost.Add(new VoteCast(mark.Term, vote));
+        return lost;
+    }
+
+    // A leader may have replaced entries of an earlier term since the mark, but never those of its own.
+    private bool LacksEntriesOfItsTerm(HighWaterMark mark) => mark.LastLogTerm >= node.Ledger.Term
+        && !EntryLog.Covers(node.Ledger.Log.End, (mark.LastLogTerm, mark.LastLogIndex));
+
     // This is separate from SaveIfDue, which runs in every turn and would otherwise allocate the closure each time.
     private void Save(TimeSpan now)
     {
         var (ledger, trust) = (node.Ledger, node.Comparison.StateTrust);
-        // Until the lost entries are back, the mark must keep describing the log before the loss. Only its standing and
-        // its digest are updated.
+        // Until the lost entries are back, the mark must keep describing the log before the loss.
         var mark = node.Role.Replica.LacksEntries
-            ? _found! with { Position = long.MaxValue }
+            ? _found! with { Position = long.MaxValue, Term = ledger.Term, VotedFor = ledger.VotedFor }
             : new HighWaterMark(
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex);

@@ -49,6 +49,7 @@ internal sealed partial class NodeDriver
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
+        var isRepair = _repair.MayHaveDroppedLog;
         if (Ledger.Bootstrap is not { } bootstrap)
             _restorer.PrepareNew(() => Write([NewDisk(incarnation)]));
         else if (bootstrap.ClusterId != Settings.ClusterId)
@@ -57,10 +58,10 @@ internal sealed partial class NodeDriver
                 + $"{Settings.ClusterId}: use another data folder, or the configuration of that cluster",
                 null);
         else if (_repair.IsPending)
-            _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss()), Continue);
+            _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss(isRepair)), Continue);
         else
             _restorer.Prepare(
-                _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss()), Continue);
+                _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss(isRepair)), Continue);
     }
 
     /// <summary>

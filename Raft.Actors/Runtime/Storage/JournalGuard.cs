@@ -159,7 +159,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 
     private string Refusal(string id) =>
         $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has been "
-        + $"emptied. {Advice(id)}";
+        + $"emptied, or the node has since continued on a clone of it. {Advice(id)}";
 
     private string Advice(string id) =>
         "Mount the journal's disk, or correct its path or its plug-in. If they are right, see \"A second journal\" in "

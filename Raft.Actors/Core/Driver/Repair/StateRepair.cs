@@ -31,6 +31,9 @@ internal sealed class StateRepair(
     /// <summary>Whether the disk still has the state that the node must not use.</summary>
     public bool IsPending => _repairs.Reason is not null;
 
+    /// <summary>Whether a repair is pending, or was under way at the latest snapshot.</summary>
+    public bool MayHaveDroppedLog => IsPending || Stored?.Lost is not null;
+
     private LedgerSnapshot? Stored => snapshots.Kept.Record?.Snapshot;
 
     /// <summary>The reason to stop a node that no other one can repair.</summary>

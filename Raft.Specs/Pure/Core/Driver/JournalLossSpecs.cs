@@ -89,6 +89,34 @@ public sealed class JournalLossSpecs
 
         Assert.Equal((term + 1, isGranted), (node.Disk.Term, node.Disk.Vote == candidate.Id));
         Assert.Equal(isGranted ? [term] : [], termsWhenOutdated);
+        Assert.Equal((term + 1, node.Disk.Vote), (node.Disk.Mark!.Term, node.Disk.Mark.VotedFor));
+        Assert.Equal(lastIndex, node.Disk.Mark.LastLogIndex);
+    }
+
+    /// <summary>A repair writes many entries in few events, so the original can be longer than its clone.</summary>
+    [Theory]
+    [InlineData(0, 0, false)]
+    [InlineData(0, 1, false)]
+    [InlineData(1, 0, true)]
+    public void A_journal_with_enough_events_must_also_have_the_marked_vote_and_entries(
+        int moreTerms, int moreEntries, bool hasVoted)
+    {
+        var cluster = new SimulatedCluster(3);
+        var leader = cluster.Elect();
+        var node = cluster.All.First(one => one != leader);
+        cluster.Run(TimeSpan.FromSeconds(2));
+        node.Crash();
+        var mark = node.Disk.Mark!;
+        mark = mark with { Position = mark.Position - 1, LastLogIndex = mark.LastLogIndex + moreEntries };
+        mark = mark with { Term = mark.Term + moreTerms, VotedFor = hasVoted ? leader.Id : mark.VotedFor };
+        node.Disk.SaveMark(mark);
+        leader.Crash();
+
+        cluster.Restart(node);
+        cluster.Run(TimeSpan.FromMilliseconds(50));
+
+        Assert.Equal((mark.Term, mark.VotedFor), (node.Disk.Term, node.Disk.Vote));
+        Assert.Equal(moreEntries > 0, node.Replica.LacksEntries);
     }
 
     [Theory]

@@ -152,8 +152,13 @@ internal static partial class MutantList
 
         // ---- a journal that lost its last events ----
         new("does not notice what its journal lost", nameof(JournalLossDetector),
-            "mark.Position <= node.Position)",
-            "mark.Position > 0)"),
+            "_found = mark;", "_found = mark; if (mark.Position > 0) return null;"),
+        new("takes a longer copy of its journal that lacks its vote", nameof(JournalLossDetector),
+            " && MissingTermAndVote(mark).Count == 0", "") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("takes a longer copy of its journal that lacks its entries", nameof(JournalLossDetector),
+            ">= node.Ledger.Term", "> node.Ledger.Term") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("marks no vote while its journal lacks entries", nameof(JournalLossDetector),
+            "? HasVote :", "? true :") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("gives again the vote that its journal lost", nameof(JournalLossDetector),
             "            lost.Add(new VoteCast(mark.Term, vote));\n",
             "            _ = vote;\n"),
