@@ -93,8 +93,13 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     public async Task A_copy_of_the_same_generation_is_outdated_although_the_counter_is_damaged()
     {
         await MoveAndWrite();
-        await AcceptAny("old");
-        await RunUntilMark("old", "disk/real.db", state: 3);
+        // The start on the short copy raises the generation twice, so the former one must be higher than that.
+        for (var generation = 1; generation <= 3; generation++)
+        {
+            await AcceptAny("old");
+            await RunUntilMark("old", "disk/real.db", state: 3);
+        }
+
         File.Copy(PathOf("disk/real.db"), PathOf("disk/short.db"));
         await RunUntilMark("old", "disk/real.db", state: 4, writes: 20);
         await File.WriteAllTextAsync(PathOf("snapshots.db-journals/.generation"), "\0\0");
