@@ -70,8 +70,8 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// Reads the mark, and returns it if the journal falls short of it. The mark then keeps its end of the log over
     /// restarts, until the log has the lost entries again. This method blocks.
     /// </summary>
-    /// <param name="mayHaveDroppedLog">Whether a repair may have emptied the log on purpose.</param>
-    public HighWaterMark? FindLoss(bool mayHaveDroppedLog)
+    /// <param name="dropped">The end of the entries that a repair has given up on purpose.</param>
+    public HighWaterMark? FindLoss((long Term, long Index) dropped)
     {
         Stored = images.LoadMark();
         if (Stored is not { } mark || !BelongsTo(mark, node.Ledger))
@@ -79,7 +79,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         _found = mark;
         // Another copy of the journal can have more events, and still lack what the node has promised.
         if (mark.Position <= node.Position && MissingTermAndVote(mark).Count == 0
-            && (mayHaveDroppedLog || !LacksEntriesOfItsTerm(mark)))
+            && (EntryLog.Covers(dropped, (mark.LastLogTerm, mark.LastLogIndex)) || !LacksEntriesOfItsTerm(mark)))
             return null;
         _hasLoss = true;
         if (mark.Position != long.MaxValue)

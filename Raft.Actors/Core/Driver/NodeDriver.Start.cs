@@ -49,7 +49,7 @@ internal sealed partial class NodeDriver
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
-        var isRepair = _repair.MayHaveDroppedLog;
+        var dropped = _repair.DroppedEnd;
         if (Ledger.Bootstrap is not { } bootstrap)
             _restorer.PrepareNew(() => Write([NewDisk(incarnation)]));
         else if (bootstrap.ClusterId != Settings.ClusterId)
@@ -58,10 +58,10 @@ internal sealed partial class NodeDriver
                 + $"{Settings.ClusterId}: use another data folder, or the configuration of that cluster",
                 null);
         else if (_repair.IsPending)
-            _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss(isRepair)), Continue);
+            _restorer.PrepareWithoutState(() => new StartingPoint(null, _mark.FindLoss(dropped)), Continue);
         else
             _restorer.Prepare(
-                _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss(isRepair)), Continue);
+                _snapshots.Kept, () => new StartingPoint(_snapshots.Resume(), _mark.FindLoss(dropped)), Continue);
     }
 
     /// <summary>

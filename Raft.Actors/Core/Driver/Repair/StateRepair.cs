@@ -31,8 +31,9 @@ internal sealed class StateRepair(
     /// <summary>Whether the disk still has the state that the node must not use.</summary>
     public bool IsPending => _repairs.Reason is not null;
 
-    /// <summary>Whether a repair is pending, or was under way at the latest snapshot.</summary>
-    public bool MayHaveDroppedLog => IsPending || Stored?.Lost is not null;
+    /// <summary>The end of the log that the latest repair gave up, or (0, 0). A pending one gives up all.</summary>
+    public (long Term, long Index) DroppedEnd =>
+        IsPending ? (long.MaxValue, long.MaxValue) : Stored?.Lost?.End ?? default;
 
     private LedgerSnapshot? Stored => snapshots.Kept.Record?.Snapshot;
 

@@ -87,6 +87,37 @@ public sealed class StateRepairSpecs
     }
 
     [Fact]
+    public void A_restart_during_the_repair_finds_no_loss_in_the_journal()
+    {
+        Discard(_one);
+        LoseLeaderDuringTheRepairOf(_one);
+        _one.Crash();
+
+        _cluster.Restart(_one);
+        _cluster.Run(Moment);
+
+        Assert.NotEqual(long.MaxValue, _one.Disk.Mark!.Position);
+    }
+
+    /// <summary>The leader's snapshot, which the node saves during the repair, stays its latest one.</summary>
+    [Fact]
+    public void After_the_repair_a_journal_must_have_the_marked_entries_again()
+    {
+        _leader.TakeImage();
+        Write(2);
+        Discard(_one);
+        _cluster.Run(Long);
+        _one.Crash();
+        _leader.Crash();
+        _one.Disk.SaveMark(_one.Disk.Mark! with { LastLogIndex = _one.Disk.LastIndex + 1 });
+
+        _cluster.Restart(_one);
+        _cluster.Run(Moment);
+
+        Assert.True(_one.Replica.LacksEntries);
+    }
+
+    [Fact]
     public void Two_damaged_nodes_are_repaired_by_the_third()
     {
         Discard(_leader);

@@ -157,6 +157,11 @@ internal static partial class MutantList
             " && MissingTermAndVote(mark).Count == 0", "") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("takes a longer copy of its journal that lacks its entries", nameof(JournalLossDetector),
             ">= node.Ledger.Term", "> node.Ledger.Term") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("takes the log that a repair gave up for a loss of its journal", nameof(StateRepair),
+            "Stored?.Lost?.End ?? default", "default") { IsForSpecs = true, Spec = nameof(StateRepairSpecs) },
+        new("excuses a loss of its journal with an earlier repair", nameof(StateRepair),
+            "IsPending ? (long", "Stored?.Lost is not null || IsPending ? (long")
+        { IsForSpecs = true, Spec = nameof(StateRepairSpecs) },
         new("marks no vote while its journal lacks entries", nameof(JournalLossDetector),
             "? HasVote :", "? true :") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("gives again the vote that its journal lost", nameof(JournalLossDetector),
