@@ -85,6 +85,7 @@ public sealed record RaftSettings : NodeSettings
             HasAutopilot = read.Switch("autopilot.enabled"),
             Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
+            AcceptsLostEntries = read.Switch("accept-lost-entries"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),

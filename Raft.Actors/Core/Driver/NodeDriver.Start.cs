@@ -45,7 +45,7 @@ internal sealed partial class NodeDriver
         long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null,
         JournalPlace journal = default)
     {
-        _mark.Place = journal;
+        _mark.Place = Settings.AcceptsLostEntries ? journal with { Consent = null } : journal;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());

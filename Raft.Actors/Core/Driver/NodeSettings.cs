@@ -30,6 +30,9 @@ public record NodeSettings
     /// <summary>Whether an empty node takes part in a founding despite an <see cref="EmptyNodeCheck"/>.</summary>
     internal bool IgnoresOtherData { get; init; }
 
+    /// <summary>Whether an operator has given the <see cref="JournalPlace.Consent"/>.</summary>
+    internal bool AcceptsLostEntries { get; init; }
+
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 

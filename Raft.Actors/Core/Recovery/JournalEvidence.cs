@@ -28,10 +28,16 @@ internal sealed record JournalStamp(int Identity, int Generation, string Birth)
 /// </param>
 internal sealed record JournalEvidence(JournalStamp Found, long Highest, JournalStamp? Noted, long? LastEvent)
 {
-    /// <summary>Whether the node must refuse the journal.</summary>
+    /// <summary>Whether the node has refused a journal at this path, and has not run with one there since.</summary>
+    public bool WasRefused { get; init; }
+
+    /// <summary>Whether the journal has events of a node whose folder is empty. It may be any old copy.</summary>
+    public bool HasOutlivedFolder => LastEvent is null && Highest > 0;
+
+    /// <summary>Whether the node must refuse the journal. Nobody can override that, except by a recovery.</summary>
     public bool IsAnother => Noted switch
     {
-        _ when LastEvent is null => false,      // a new node, whose note may have outlived the databases
+        _ when LastEvent is null => HasOutlivedFolder && WasRefused,        // a note may have outlived the databases
         null => IsShort,
         _ when Noted.IsSameFile(Found) => false,        // if it is short, it is damaged, and a leader repairs it
         _ when Found.Identity == 0 => IsShort || Highest == 0,      // an earlier version may have made it

@@ -197,6 +197,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             return;
         }
 
+        if (LastSequenceNr > 0 && stored?.Guard?.WhyUnknown(PersistenceId) is { } doubt)
+            Context.GetLogger().Warning("{0}", doubt);
         stored?.Guard?.Claim(Journal, PersistenceId);
         var opened = DataOpened.Of(
             _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);

@@ -19,7 +19,10 @@ namespace Raft.Actors.Storage;
 /// <param name="events">The journal's table.</param>
 internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
 {
+    private const string MountAdvice = "Mount the journal's disk, or correct its path or its plug-in";
+
     private readonly JournalNotes _notes = new(snapshots.File);
+    private readonly JournalRefusals _refusals = new(events.File);
 
     private bool HasUsualPath => events.File == Path.Combine(Path.GetDirectoryName(snapshots.File)!, "journal.db");
 
@@ -76,12 +79,22 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     public void RequireOwn(params IEnumerable<string> ids)
     {
         RequireFile(ids);
-        if (ids.Select(WhyNotOwn).FirstOrDefault(why => why is not null) is { } refusal)
-            throw new ConfigurationException(refusal);
+        var refused = ids.Where(id => WhyNotOwn(id) is not null).ToList();
+        foreach (var id in refused.Where(id => EvidenceOf(id)?.Highest > 0))
+            _refusals.Add(id);
+        if (refused is [var first, ..])
+            throw new ConfigurationException(Refusal(first));
     }
 
     /// <summary>Why the journal is not the one that a node has used, with advice; or null.</summary>
     public string? WhyNotOwn(string id) => IsExempt || EvidenceOf(id)?.IsAnother != true ? null : Refusal(id);
+
+    /// <summary>A warning if the journal has events of a node that is new to this folder; or null.</summary>
+    public string? WhyUnknown(string id) => IsExempt || HasNote(id) || EvidenceOf(id)?.HasOutlivedFolder != true
+        ? null
+        : $"{id} continues with its events in {events.File}, although its data folder is empty. If that journal is an "
+            + "old copy, or you meant to replace the node's disk, stop the node, and start it with an empty folder and "
+            + "an empty journal. Otherwise it may have forgotten its votes and acknowledgements";
 
     /// <summary>Where the journal of a starting node lies. Ask this before its claim replaces its note.</summary>
     /// <param name="journal">The plug-in.</param>
@@ -93,7 +106,8 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     {
         if (!IsExempt)
             return new(
-                Consent: _notes.Read(id)?.TakesAny == true ? null : Advice(id),
+                Consent: $"{MountAdvice}. If the entries are gone for good, start all voters once with "
+                    + "raft.accept-lost-entries = on",
                 OutdateCopies: () => Claim(journal, id, outdatesCopies: true));
         var inside = $"{Path.GetFileName(events.File)}/{events.Name}";
         return JournalEvidence.MayBeElsewhere(MarkOf(id), inside, ledger, position)
@@ -117,12 +131,12 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
             journal.Tell(new SqliteJournal.ClaimedBy(id, this, outdatesCopies));
     }
 
-    /// <summary>Carries out a claim, on the plug-in's thread. Returns whether the note has asked for it.</summary>
-    public bool Note(string id, EventTable journal, bool outdatesCopies)
+    /// <summary>Carries out a claim, on the plug-in's thread.</summary>
+    public void Note(string id, EventTable journal, bool outdatesCopies)
     {
-        var note = _notes.Read(id);
-        if (!outdatesCopies && note?.Stamp?.IsSameFile(journal.Stamp) == true)
-            return false;
+        _refusals.Remove(id);
+        if (!outdatesCopies && _notes.Read(id)?.IsSameFile(journal.Stamp) == true)
+            return;
         if (journal.Stamp.Identity == 0)
         {
             // The other nodes that would accept this file now must still do so once it has an identity.
@@ -132,10 +146,9 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
 
         // The former journal may be a longer copy of this one. Its events must never meet the snapshots that follow.
-        if (outdatesCopies || note?.TakesAny == true)
+        if (outdatesCopies)
             journal.SetGeneration(_notes.NextGeneration(journal.Stamp.Generation));
         _notes.Write(id, journal.Stamp);
-        return note?.TakesAny == true;
     }
 
     /// <summary>A new node would create the file for all. Only with other paths can each have its own.</summary>
@@ -157,13 +170,13 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
     }
 
-    private string Refusal(string id) =>
-        $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has been "
-        + $"emptied, or the node has since continued on a clone of it. {Advice(id)}";
-
-    private string Advice(string id) =>
-        "Mount the journal's disk, or correct its path or its plug-in. If they are right, see \"A second journal\" in "
-        + $"data-folder.md. The node's note is {_notes.FileOf(id)}";
+    private string Refusal(string id) => LastEventOf(id) is null
+        ? $"{id} has refused {NativeFiles.Followed(events.File).FullName} before its data folder was emptied. With "
+            + "that journal it would forget its votes and acknowledgements, so move it aside too, with its -wal "
+            + "and -shm"
+        : $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has lost "
+            + $"events, or the node has since continued on a clone of it. {MountAdvice}. If they are right, see "
+            + "\"A refused journal\" in data-folder.md";
 
     private HighWaterMark? MarkOf(string id)
     {
@@ -178,7 +191,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
     }
 
-    /// <summary>Null if an operator lets the node take any journal, or if the plug-in will report damage.</summary>
+    /// <summary>Null if the plug-in will report damage.</summary>
     private JournalEvidence? EvidenceOf(string id)
     {
         // The node may be running. It writes an event before its mark, and Note deletes notes before it sets an
@@ -188,8 +201,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         {
             using var journal = events.Open();
             var (stamp, highest) = (journal?.Stamp() ?? new(0, 0, ""), journal?.HighestNumberOf(id) ?? 0);
-            var note = _notes.Read(id);
-            return note?.TakesAny == true ? null : new JournalEvidence(stamp, highest, note?.Stamp, last);
+            return new JournalEvidence(stamp, highest, _notes.Read(id), last) { WasRefused = _refusals.Has(id) };
         }
         catch (SqliteException)
         {

@@ -4,21 +4,10 @@ using Raft.Actors.Driver;
 
 namespace Raft.Actors.Storage;
 
-/// <summary>What a node has noted of its journal.</summary>
-/// <param name="Stamp">The journal's stamp, or null if an operator lets the node take any journal.</param>
-internal sealed record JournalNote(JournalStamp? Stamp)
-{
-    public bool TakesAny => Stamp is null;
-}
-
 /// <summary>One file for each node, beside its snapshots, with the stamp of the journal that it has used.</summary>
 /// <param name="snapshots">The database of the snapshots.</param>
 internal sealed class JournalNotes(string snapshots)
 {
-    /// <summary>What an operator writes into a note, so that the node takes the next journal that it finds.</summary>
-    private const string Any = "any";
-
-    // A hidden file, so that an operator who writes into all notes leaves it alone.
     private const string LastGeneration = ".generation";
 
     private const int MostBytes = 128;
@@ -41,11 +30,10 @@ internal sealed class JournalNotes(string snapshots)
     }
 
     /// <summary>A node's note. Null if it is missing or unreadable.</summary>
-    public JournalNote? Read(string id) => TextOf(id).Split(' ') switch
+    public JournalStamp? Read(string id) => TextOf(id).Split(' ') switch
     {
-        [Any] => new JournalNote(Stamp: null),
         [var first, var second, var birth] when NumberIn(first) is { } identity && NumberIn(second) is { } generation =>
-            new JournalNote(new(identity, generation, birth)),
+            new JournalStamp(identity, generation, birth),
         _ => null,
     };
 
@@ -74,7 +62,7 @@ internal sealed class JournalNotes(string snapshots)
 
     public void Delete(string id) => DurableFile.Delete(FileOf(id));
 
-    public string FileOf(string id) => Path.Combine(Folder, id);
+    private string FileOf(string id) => Path.Combine(Folder, id);
 
     private static int? NumberIn(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var n) ? n : null;
 

@@ -117,6 +117,11 @@ internal static class NativeFiles
             : $"{PairAt(status, Inode):x}-{PairAt(status, Seconds):x}-{status[Nanoseconds]:x}";
     }
 
+    /// <summary>The file itself, or the target if it is a link.</summary>
+    public static FileSystemInfo Followed(string path) => new FileInfo(path) is var file && file.LinkTarget is null
+        ? file
+        : file.ResolveLinkTarget(returnFinalTarget: true)!;
+
     /// <summary>Calls <c>statx</c>. Returns its errno, or 0.</summary>
     private static int ReadStatus(string path, uint wanted, out uint[] status)
     {
@@ -134,10 +139,6 @@ internal static class NativeFiles
     }
 
     private static ulong PairAt(uint[] status, int word) => ((ulong)status[word + 1] << 32) | status[word];
-
-    private static FileSystemInfo Followed(string path) => new FileInfo(path) is var file && file.LinkTarget is null
-        ? file
-        : file.ResolveLinkTarget(returnFinalTarget: true)!;
 
     private static void Sync(SafeFileHandle file, string path)
     {

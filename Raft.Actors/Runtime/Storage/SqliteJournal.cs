@@ -289,10 +289,7 @@ public sealed class SqliteJournal : ActorBase
         try
         {
             _opened?.Verify();                  // after a late mount, the open file is not the one at its path
-            if (claim.Guard.Note(claim.PersistenceId, Events, claim.OutdatesCopies))
-                Context.GetLogger().Warning(
-                    "{0} takes {1} as its journal, as an operator has asked. It lacks what only its former journal has",
-                    claim.PersistenceId, Events.File);
+            claim.Guard.Note(claim.PersistenceId, Events, claim.OutdatesCopies);
         }
         catch (Exception failure)
         {

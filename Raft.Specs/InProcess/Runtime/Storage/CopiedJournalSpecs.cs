@@ -1,4 +1,8 @@
-using Raft.Actors.Offline;
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Storage;
+using Raft.Specs.InProcess.Fixtures;
+using Raft.Specs.Processes;
 
 namespace Raft.Specs.InProcess.Runtime.Storage;
 
@@ -25,8 +29,8 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await MoveAndWrite();
         await Overwrite("disk/real.db", with: "disk/former.db");
 
-        Assert.Contains("no voter has the entries", await FailureOf("old", "disk/real.db"));
-        await AcceptAny("old");
+        Assert.Matches($"no voter has the entries.*{Consent}", await FailureOf("old", "disk/real.db"));
+        Assert.Equal(1, await Read("old", "disk/real.db", Consent));
         Assert.Equal(1, await Read("old", "disk/real.db"));
     }
 
@@ -57,19 +61,11 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         Assert.Equal(2, await Read("old", "disk/real.db"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_node_that_continues_with_an_old_copy_refuses_the_longer_journal(bool isRecovery)
+    [Fact]
+    public async Task A_node_that_is_recovered_with_an_old_copy_refuses_the_longer_journal()
     {
         await MoveAndWrite(writes: 20);
-        if (isRecovery)
-        {
-            await using var host = Host("disk/former.db");
-            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
-        }
-        else
-            await AcceptAny("old");
+        await Recover("old", "disk/former.db");
         await RunUntilMark("old", "disk/former.db");
 
         await AssertRefused("old", "disk/real.db");
@@ -80,9 +76,9 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     public async Task After_an_operator_has_corrected_the_choice_the_node_refuses_the_first_one()
     {
         await MoveAndWrite();
-        await AcceptAny("old");
+        await Recover("old", "disk/former.db");
         await RunUntilMark("old", "disk/former.db", state: 3, writes: 30);
-        await AcceptAny("old");
+        await Recover("old", "disk/real.db");
         await RunUntilMark("old", "disk/real.db", state: 4);
 
         await AssertRefused("old", "disk/former.db");
@@ -93,10 +89,10 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     public async Task A_copy_of_the_same_generation_is_outdated_although_the_counter_is_damaged()
     {
         await MoveAndWrite();
-        // The start on the short copy raises the generation twice, so the former one must be higher than that.
+        // The short copy may get two new generations, so the former one must be higher than that.
         for (var generation = 1; generation <= 3; generation++)
         {
-            await AcceptAny("old");
+            await Recover("old", "disk/real.db");
             await RunUntilMark("old", "disk/real.db", state: 3);
         }
 
@@ -104,7 +100,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await RunUntilMark("old", "disk/real.db", state: 4, writes: 20);
         await File.WriteAllTextAsync(PathOf("snapshots.db-journals/.generation"), "\0\0");
 
-        await AcceptAny("old");
+        await Recover("old", "disk/short.db");
         await RunUntilMark("old", "disk/short.db", state: 5);
 
         await AssertRefused("old", "disk/real.db");
@@ -116,12 +112,56 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await MoveAndWrite();
         File.Copy(PathOf("disk/real.db"), PathOf("disk/whole.db"));
         await Overwrite("disk/real.db", with: "disk/former.db");
-        await using (var host = Host("disk/real.db"))
-            await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+        await Recover("old", "disk/real.db");
 
         await Overwrite("disk/real.db", with: "disk/whole.db");
 
         await AssertRefused("old", "disk/real.db");
+    }
+
+    [UnixFact]
+    public async Task A_refused_copy_stays_refused_when_the_data_folder_is_replaced()
+    {
+        await MoveAndWrite();
+        File.CreateSymbolicLink(PathOf("journal.db"), PathOf("disk/former.db"));
+        await AssertRefused("old", "journal.db");
+        EmptyFolder();
+
+        Assert.Matches("has refused .*former.db before", await FailureOf("old", "journal.db"));
+        Assert.Contains("has refused", await FailureOf("old", "disk/former.db"));
+
+        await File.WriteAllBytesAsync(PathOf("disk/former.db"), []);
+        await RunUntilMark("old", "journal.db", state: 3);
+        EmptyFolder();
+        Assert.Equal(3, await Read("old", "journal.db"));
+    }
+
+    /// <summary>Earlier versions start too, and the journal may well be the latest one.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_warns_of_a_journal_that_has_outlived_its_folder(bool isEmptied)
+    {
+        await MoveAndWrite();
+        ForgetNotes();
+        if (isEmptied)
+            EmptyFolder();
+        await using var host = Host("disk/real.db", hocon: "akka { loglevel = WARNING, loggers = [] }");
+        using var log = Inbox.Create(host.Systems[0]);
+        host.Systems[0].EventStream.Subscribe(log.Receiver, typeof(Warning));
+
+        Assert.Equal(2, await GroupHosts.Read(Start(host, "old").Client));
+
+        host.Systems[0].Log.Warning("no other warning");
+        Assert.Contains(
+            isEmptied ? "although its data folder is empty" : "no other warning",
+            $"{await log.ReceiveAsync(GroupHosts.MaxWait)}");
+    }
+
+    private void EmptyFolder()
+    {
+        SqliteFile.Delete(PathOf("snapshots.db"));
+        ForgetNotes();
     }
 
     private async Task Overwrite(string file, string with) =>

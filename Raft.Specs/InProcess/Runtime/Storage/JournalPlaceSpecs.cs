@@ -1,5 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Node;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.InProcess.Fixtures;
@@ -9,7 +10,7 @@ namespace Raft.Specs.InProcess.Runtime.Storage;
 /// <summary>The base of specs that start the nodes of one data folder with journals in various places.</summary>
 public abstract class JournalPlaceSpecs : IDisposable
 {
-    protected const string Usual = "raft.journal", Own = "own-journal";
+    protected const string Usual = "raft.journal", Own = "own-journal", Consent = "raft.accept-lost-entries = on";
 
     private readonly TempFolder _folder = TempFolder.Create("second-journal");
 
@@ -60,15 +61,15 @@ public abstract class JournalPlaceSpecs : IDisposable
             && mark.Position >= last);
     }
 
-    private protected async Task<int> Read(string group, string journal)
+    private protected async Task<int> Read(string group, string journal, string hocon = "")
     {
-        await using var host = Host(journal);
+        await using var host = Host(journal, hocon: hocon);
         return await GroupHosts.Read(Start(host, group).Client);
     }
 
-    private protected async Task<string> FailureOf(string group, string journal)
+    private protected async Task<string> FailureOf(string group, string journal, string hocon = "")
     {
-        await using var host = Host(journal);
+        await using var host = Host(journal, hocon: hocon);
         var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(
             () => Start(host, group).Stopped.WaitAsync(GroupHosts.MaxWait));
         return failure.Message;
@@ -77,8 +78,11 @@ public abstract class JournalPlaceSpecs : IDisposable
     private protected async Task AssertRefused(string group, string journal) =>
         Assert.Contains($"is not the journal that raft-{group}-h0 has used", await FailureOf(group, journal));
 
-    private protected Task AcceptAny(string group) =>
-        File.WriteAllTextAsync(PathOf($"snapshots.db-journals/raft-{group}-h0"), "any\r\n");
+    private protected async Task Recover(string group, string journal)
+    {
+        await using var host = Host(journal);
+        await new OfflineNode(host.Systems[0], group, SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
+    }
 
     /// <summary>Leaves the folder as 0.6.0 did.</summary>
     private protected void ForgetNotes() => DurableFile.DeleteFolder(PathOf("snapshots.db-journals"));

@@ -74,14 +74,13 @@ public sealed class SecondJournalSpecs : JournalPlaceSpecs
     }
 
     [Fact]
-    public async Task An_operator_can_let_a_node_accept_another_journal_once()
+    public async Task The_consent_to_lose_entries_does_not_let_a_node_take_another_journal()
     {
         await Fill("old", "disk/real.db");
         await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
-        await AcceptAny("old");
 
-        Assert.Equal(1, await Read("old", "disk/second.db"));
-        await AssertRefused("old", "disk/real.db");
+        Assert.Contains("is not the journal", await FailureOf("old", "disk/second.db", Consent));
+        Assert.Equal(2, await Read("old", "disk/real.db", Consent));
     }
 
     [Fact]
@@ -253,8 +252,7 @@ public sealed class SecondJournalSpecs : JournalPlaceSpecs
     public async Task A_node_that_cannot_replace_its_note_writes_nothing()
     {
         await Fill("old", "disk/real.db");
-        await File.WriteAllBytesAsync(PathOf("disk/second.db"), []);
-        await AcceptAny("old");
+        File.Copy(PathOf("disk/real.db"), PathOf("disk/second.db"));
         Directory.CreateDirectory(PathOf($"snapshots.db-journals/raft-old-h0{DurableFile.Unfinished}"));
 
         Assert.Contains("cannot record which journal it uses", await FailureOf("old", "disk/second.db"));

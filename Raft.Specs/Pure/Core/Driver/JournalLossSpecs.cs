@@ -157,4 +157,34 @@ public sealed class JournalLossSpecs
             return true;
         }
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void With_consent_the_nodes_wait_for_the_last_voter_and_keep_what_it_has(bool hasLostItToo)
+    {
+        var cluster = new SimulatedCluster(3);
+        var third = cluster.Elect();
+        cluster.Ask(third, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
+        cluster.Run(TimeSpan.FromSeconds(2));
+        var (term, last) = third.Replica.Ledger.Log.End;
+        cluster.Adjusts = settings => settings with { AcceptsLostEntries = true };
+        foreach (var node in cluster.All)
+        {
+            node.Crash();
+            node.JournalPlace = new JournalPlace(Consent: "Mount the disk");
+            if (node != third || hasLostItToo)
+                node.Disk.LoseLast(1);
+        }
+
+        foreach (var node in cluster.All.Where(node => node != third))
+            cluster.Restart(node);
+        cluster.Run(TimeSpan.FromSeconds(30));
+        Assert.All(cluster.All.Where(node => node != third), node => Assert.Equal(last - 1, node.Disk.LastIndex));
+
+        cluster.Restart(third);
+        cluster.Run(TimeSpan.FromSeconds(30));
+        Assert.All(cluster.All, node => Assert.True(node.IsUp && node.AppliedIndex >= last));
+        Assert.All(cluster.All, node => Assert.Equal(!hasLostItToo, node.Replica.Ledger.Log.TermAt(last) == term));
+    }
 }

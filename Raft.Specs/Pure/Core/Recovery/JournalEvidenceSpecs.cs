@@ -54,9 +54,15 @@ public sealed class JournalEvidenceSpecs
         Assert.False(new JournalEvidence(Unclaimed, Highest: 0, Noted: null, LastEvent: 0).IsAnother);
     }
 
-    [Fact]
-    public void A_node_without_any_record_takes_every_journal() =>
-        Assert.False(new JournalEvidence(Unclaimed, Highest: 0, Own, LastEvent: null).IsAnother);
+    [Theory]
+    [InlineData(0, false, false)]
+    [InlineData(0, true, false)]
+    [InlineData(9, false, false)]
+    [InlineData(9, true, true)]
+    public void A_node_without_any_record_refuses_only_the_events_that_it_has_refused_before(
+        long highest, bool wasRefused, bool isRefused) =>
+        Assert.Equal(
+            isRefused, new JournalEvidence(Copy, highest, Own, LastEvent: null) { WasRefused = wasRefused }.IsAnother);
 
     [Theory]
     [InlineData("journal.db/events", false)]    // it is damaged, and a leader repairs it
