@@ -171,9 +171,8 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     }
 
     private string Refusal(string id) => LastEventOf(id) is null
-        ? $"{id} has refused {NativeFiles.Followed(events.File).FullName} before its data folder was emptied. With "
-            + "that journal it would forget its votes and acknowledgements, so move it aside too, with its -wal "
-            + "and -shm"
+        ? $"{id} has refused {_refusals.Target} before its data folder was emptied. With that journal it would forget "
+            + "its votes and acknowledgements, so move it aside too, with its -wal and -shm"
         : $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has lost "
             + $"events, or the node has since continued on a clone of it. {MountAdvice}. If they are right, see "
             + "\"A refused journal\" in data-folder.md";

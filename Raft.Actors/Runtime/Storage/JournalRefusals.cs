@@ -7,7 +7,10 @@ namespace Raft.Actors.Storage;
 /// <param name="journal">The journal's file, or a link to it.</param>
 internal sealed class JournalRefusals(string journal)
 {
-    private string Folder => NativeFiles.Followed(journal).FullName + "-refused";
+    /// <summary>The journal's own file.</summary>
+    public string Target => NativeFiles.Followed(journal).FullName;
+
+    private string Folder => Target + "-refused";
 
     public bool Has(string id) => File.Exists(FileOf(id));
 

@@ -40,6 +40,7 @@ public sealed class FileWritingSpecs
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens), ("/OpenedFile.cs", ["NativeFiles::IdentityOf"]),
         ("/UnlockedJournal.cs", Opens), ("/RollbackJournal.cs", Opens),
         ("/Disks.cs", ["NativeFiles::IdentityOf"]), ("/SqliteFile.cs", ["NativeFiles::BirthOf"]),
+        ("/JournalRefusals.cs", ["NativeFiles::Followed"]),
         // An image counts only after DurableFile.Complete, and a start deletes those that no snapshot has.
         ("/ImageFolder.cs", [.. Opens, .. Deletes]),
         // The archive backs no promise, and the audit log may lose its last lines.
