@@ -118,6 +118,15 @@ internal sealed class NodeVerb : Verb
         if (DataFolder.Shortage(plan.Host.DataFolder) is { Length: > 0 } full)
             throw new UsageException($"{plan.Host.Node} could not start{full}") { CanPass = true };
         await using var offline = OfflineSystem.Open(StoppedNode.Of(plan));
+        try
+        {
+            offline.Node.RequireOwnJournal();
+        }
+        catch (InvalidDataException refused)
+        {
+            throw new UsageException(refused.Message);
+        }
+
         var report = await offline.Node.Read(_ => { });
         if (report.Damage is not null)
             throw new UsageException($"{plan.Host.DataFolder}: {LogVerb.Damage(report)}");

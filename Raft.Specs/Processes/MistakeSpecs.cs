@@ -27,6 +27,34 @@ public sealed class MistakeSpecs
         await cluster[1].WaitForOutput(remedy);
     }
 
+    [UnixFact]
+    public async Task The_check_refuses_an_emptied_journal_until_a_recovery_finds_nothing_to_keep()
+    {
+        await using var cluster = await ProcessCluster.Start(1);
+        await Write(cluster, 1, "key");
+        var snapshots = Actors.Storage.RecordTable.OfSnapshots(
+            Path.Combine(cluster.Data, "node-1", "snapshots.db"), Akka.Configuration.Config.Empty);
+        await Wait.Until("the node has marked an entry", () =>
+        {
+            using var table = snapshots.Open();
+            return Task.FromResult(table?.MarkOf("raft-kv-node-1") is { LastLogIndex: > 0 });
+        });
+        await cluster[1].Kill();
+        var (journal, other) = (Path.Combine(cluster.Data, "node-1", "journal.db"), Path.Combine(cluster.Folder, "j"));
+        Actors.Storage.SqliteFile.Delete(journal);
+        await File.WriteAllBytesAsync(other, []);
+        File.CreateSymbolicLink(journal, other);
+        string[] node = ["--config", cluster.ConfigOf(1), "--data", cluster.Data];
+
+        var refused = await CliRun.Run(["node", "--check", .. node]);
+        var recovery = await CliRun.Run(["recover", "--yes", .. node]);
+
+        Assert.Equal((ExitCode.Usage, ExitCode.Done), (refused.Code, recovery.Code));
+        Assert.Contains("is not the journal", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("now accepts its journal", recovery.Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Done, (await CliRun.Run(["node", "--check", .. node])).Code);
+    }
+
     [Fact]
     public async Task A_copy_of_a_member_is_reported_and_refused_and_a_restart_is_not()
     {

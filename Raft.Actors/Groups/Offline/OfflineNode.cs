@@ -315,6 +315,21 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
+    /// <summary>Whether the node refuses its journal, and has no entry and no snapshot to recover.</summary>
+    internal async Task<bool> RefusesEmptyLog() =>
+        JournalGuard.Of(system.Settings.Config, settings)?.WhyNotOwn(RaftNode.NameOnDisk(group, settings.Node)) != null
+        && await Read(_ => { }).ConfigureAwait(false) is { Damage: null, Ledger.Log.LastIndex: 0 };
+
+    /// <summary>Lets such a node start. It has no history with which the events of that journal could mix.</summary>
+    internal async Task AcceptEmptyLog()
+    {
+        var records = new PluginRecords(system, settings, RaftNode.NameOnDisk(group, settings.Node));
+        JournalGuard.Of(system.Settings.Config, settings)!
+            .Claim(records.Journal, RaftNode.NameOnDisk(group, settings.Node), outdatesCopies: true);
+        await records.Last().ConfigureAwait(false);     // the plug-in answers after the claim
+        RequireOwnJournal();
+    }
+
     private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
     {
         RequireOwnJournal();
@@ -322,7 +337,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     });
 
     /// <summary>Only a recovery may continue with another journal.</summary>
-    private void RequireOwnJournal()
+    internal void RequireOwnJournal()
     {
         var guard = JournalGuard.Of(system.Settings.Config, settings);
         if (guard?.WhyNotOwn(RaftNode.NameOnDisk(group, settings.Node)) is { } other)

@@ -116,6 +116,8 @@ internal sealed class RecoverVerb : Verb
 
     private async Task<int> RecoverGroup(ParseResult line, OfflineSystem offline, RecoveryPlan plan)
     {
+        if (await offline.Node.RefusesEmptyLog())
+            return await BeginEmpty(line, offline);
         var (node, report) = (offline.Plan, await offline.Read(_ => { }));
         if (LogVerb.Damage(report) is { } damage)
         {
@@ -136,6 +138,21 @@ internal sealed class RecoverVerb : Verb
         Print(line, json, $"{node.Name} is the first node of the new cluster: term {done.Term}, "
             + $"log up to {done.Log.LastIndex}. Start it.");
         PrintNextSteps(line, node, next);
+        return ExitCode.Done;
+    }
+
+    /// <summary>Ends the refusal of a replica without data, which would keep its whole host from starting.</summary>
+    private async Task<int> BeginEmpty(ParseResult line, OfflineSystem offline)
+    {
+        var node = offline.Plan;
+        WriteError(line, $"{node.Name} refuses its journal, and has no snapshot and no entry of {node.Group} to "
+            + "recover. If you continue, it gives up its former journal, and starts without data");
+        if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {node.Name} to continue") != node.Name)
+            throw new UsageException($"nothing was changed: type {node.Name}, or use --yes");
+        await offline.Node.AcceptEmptyLog();
+        Print(line, new() { ["node"] = node.Name, ["term"] = 0, ["lastIndex"] = 0, ["members"] = new JsonArray() },
+            $"{node.Name} has no data of {node.Group}, and now accepts its journal. If the group has lost its "
+            + "majority, recover it on another node, or restore a backup.");
         return ExitCode.Done;
     }
 

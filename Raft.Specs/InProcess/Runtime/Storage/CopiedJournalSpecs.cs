@@ -158,6 +158,18 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
             $"{await log.ReceiveAsync(GroupHosts.MaxWait)}");
     }
 
+    [Fact]
+    public async Task A_node_with_an_empty_folder_names_its_compacted_journal_as_the_obstacle()
+    {
+        await Fill("old", "disk/real.db");
+        await using (var host = Host("disk/real.db"))
+            await new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0").DeleteEvents(1);
+        EmptyFolder();
+        Directory.Delete(PathOf("snapshots.db-copies"), recursive: true);
+
+        Assert.Contains("outside that folder, move it aside too", await FailureOf("old", "disk/real.db"));
+    }
+
     private void EmptyFolder()
     {
         SqliteFile.Delete(PathOf("snapshots.db"));
