@@ -179,15 +179,15 @@ internal abstract record Decision
     }
 
     /// <summary>The disk lost entries, and some voters do not answer whether they have them.</summary>
-    /// <param name="LastIndex">The last lost entry.</param>
+    /// <param name="LastIndex">The last entry that it knows it had.</param>
     /// <param name="Silent">The voters that do not answer.</param>
     public sealed record EntriesAwaited(long LastIndex, IReadOnlyList<NodeId> Silent) : Decision
     {
         public override bool IsFault => true;
 
-        protected override string Text => $"Starts no election: the disk lost entry {LastIndex}, and "
-            + $"{string.Join(", ", Silent)} may have it. Start these nodes. If their data is lost, stop all nodes and "
-            + "continue with the node that has sound files and the longest log: raft recover";
+        protected override string Text => $"Starts no election: the disk lost entry {LastIndex} or later ones, and "
+            + $"{string.Join(", ", Silent)} may have them. Start these nodes. If their data is lost, stop all nodes "
+            + "and continue with the node that has sound files and the longest log: raft recover";
     }
 
     /// <summary>The disks of all voters lost the same entries, so the cluster continues without them.</summary>

@@ -168,7 +168,7 @@ internal sealed class Follower : Role
             return;
         Replica.Lost.Answered(from, reply, turn);
         if (Replica.MayLead)
-            Candidate.StartPreVote(Replica, "no voter has the entries that the disks lost", turn);
+            Candidate.StartPreVote(Replica, "no voter has a longer log than this damaged one", turn);
     }
 
     private void OnResumeCommit(Turn turn)
@@ -250,6 +250,7 @@ internal sealed class Follower : Role
         RecordLeader(leader, TimeSpan.FromMilliseconds(Math.Clamp(append.PauseMs, 0, MaxWaitMs)), turn);
         _isCutOff = append.IsCutOff;
         Replica.AnnouncedCommit = Math.Max(Replica.AnnouncedCommit, append.LeaderCommit);
+        Replica.Lost.LeaderHeard(append.Term, append.LeaderCommit);
         Replica.IdleClock.Heard(append.Term, append.IdleClockMs);
         _reads.Expire(turn);
         if (Replica.Installing)

@@ -121,14 +121,15 @@ internal sealed class Replica
     internal bool IsRemoved => Leader is null && Ledger.Configuration is { Members.IsEmpty: false } members
         && !members.IsMember(Self) && Ledger.History is not { Awaited: > 0 } && !LacksEntries;
 
-    /// <summary>Whether the log still lacks entries that the disk lost, and a leader can still send them.</summary>
-    public bool LacksEntries => Lost.AreMissing;
+    /// <summary>Whether the log may still lack entries that the disk lost, and a leader can send them.</summary>
+    public bool LacksEntries => Lost.MayBeMissing;
 
     /// <summary>
     /// The last entry that this node may have acknowledged, also if the disk lost it. A leader must have this entry
     /// (§5.4.1).
     /// </summary>
-    public (long Term, long Index) PromisedEnd => LacksEntries ? LostEnd : Ledger.Log.End;
+    public (long Term, long Index) PromisedEnd =>
+        !LacksEntries ? Ledger.Log.End : EntryLog.Covers(LostEnd, Lost.Bound) ? LostEnd : Lost.Bound;
 
     /// <summary>
     /// The highest index that is known to be committed. It never decreases. It is not durable: after a restart a leader

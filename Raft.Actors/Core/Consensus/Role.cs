@@ -353,16 +353,8 @@ internal abstract class Role(Replica replica)
         });
     }
 
-    private void TellLogEnd(NodeId asker, RequestVote request, long incarnation, Turn turn)
-    {
-        var end = replica.Lost.LacksState ? replica.LostEnd : Log.End;
-        turn.Promise(asker, new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)
-        {
-            LogEndTerm = end.Term,
-            LogEndIndex = end.Index,
-            LacksState = replica.Lost.LacksState,
-        });
-    }
+    private void TellLogEnd(NodeId asker, RequestVote request, long incarnation, Turn turn) => turn.Promise(
+        asker, replica.Lost.WithLogEnd(new VoteReply(Ledger.Term, request.Term, false, request.PreVote, incarnation)));
 
     /// <summary>The reason to refuse a request without adopting its later term, or null.</summary>
     private string? IgnoreReason(NodeId from, RequestVote request, TimeSpan now)
@@ -390,6 +382,8 @@ internal abstract class Role(Replica replica)
             return "it lacks entries that a leader has reported as committed";
         if (request.LastLogIndex == 0 && replica.Founding.MayHideData)
             return "it is empty, and a listed member has data";
+        if (replica.Lost.AwaitsBound)
+            return "this node's journal has lost events, and not all voters have said where their logs end";
         var promised = replica.PromisedEnd;
         if (EntryLog.Covers((request.LastLogTerm, request.LastLogIndex), promised))
             return null;

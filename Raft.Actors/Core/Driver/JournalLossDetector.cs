@@ -94,8 +94,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         thread.WarnOfRepair(
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
-            + "Until then this node starts no election, and votes only for a node that has them. If no voter has them, "
-            + $"it {(Place.Consent is null ? "continues without them" : "stops")}. Check the disk", null);
+            + "Until then this node starts no election, and votes only for a node that has them"
+            + (Place.AwaitsBound ? ", once all voters have said where their logs end" : "")
+            + $". If no voter has them, it {(Place.Consent is null ? "continues without them" : "stops")}. "
+            + "Check the disk", null);
         return MissingTermAndVote(mark);
     }
 
@@ -163,7 +165,10 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             ? _found! with { Position = long.MaxValue, Term = ledger.Term, VotedFor = ledger.VotedFor }
             : new HighWaterMark(
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
-                ledger.Log.LastTerm, ledger.Log.LastIndex);
+                ledger.Log.LastTerm, ledger.Log.LastIndex)
+            {
+                LastMembers = Place.AwaitsBound ? ledger.Configuration : null,
+            };
         mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
         mark = mark with { Digest = node.Replay.Digest(), JournalInside = Place.Inside };
         var then = _afterNext;

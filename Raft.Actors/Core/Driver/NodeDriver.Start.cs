@@ -45,7 +45,11 @@ internal sealed partial class NodeDriver
         long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null,
         JournalPlace journal = default)
     {
-        _mark.Place = Settings.AcceptsLostEntries ? journal with { Consent = null } : journal;
+        _mark.Place = journal with
+        {
+            Consent = Settings.AcceptsLostEntries ? null : journal.Consent,
+            AwaitsBound = journal.AwaitsBound || Abilities.Tables is not null,
+        };
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
@@ -144,6 +148,8 @@ internal sealed partial class NodeDriver
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
+        if (_start.Lost is not null && _mark.Place.AwaitsBound)
+            replica.Lost.AwaitBound(_start.Lost.LastMembers);
         replica.Founding.HostVeto = _hostVeto;
         replica.Founding.Veto = _veto;
         replica.Founding.HasAutopilot = Settings.HasAutopilot;

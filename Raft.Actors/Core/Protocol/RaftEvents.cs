@@ -219,6 +219,9 @@ internal sealed record HighWaterMark(
 
     /// <summary>The journal's file and table, if they are known to be inside the data folder; or null.</summary>
     public string? JournalInside { get; init; }
+
+    /// <summary>The members at the end of the log, or null if the node has not stored them.</summary>
+    public ClusterConfiguration? LastMembers { get; init; }
 }
 
 /// <summary>A part of an image that is too large for one record.</summary>

@@ -10,6 +10,10 @@ namespace Raft.Actors.Consensus;
 /// If every voter lost the same entries, that wait would never end. So while there is no leader, the node asks all
 /// voters where their logs end, and then waits only for entries that one of them still has.
 /// </para>
+/// <para>
+/// A node whose disk lost entries knows only of those before its last mark, and may have acknowledged later ones. To
+/// protect these too, it can wait for a <see cref="Bound"/>.
+/// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class LostEntries(Replica replica)
@@ -22,18 +26,34 @@ internal sealed class LostEntries(Replica replica)
     /// </summary>
     private const int RoundsBeforeStop = 3;
 
+    private static readonly (long Term, long Index) Unknown = (long.MaxValue, long.MaxValue);
+
     private readonly SortedSet<NodeId> _silent = [];
     private readonly Dictionary<NodeId, (long Term, long Index)> _ends = [];
     private (long Term, long Index) _longest;
     private (long Term, long Index) _longestSound;
     private (int Round, TimeSpan LeaderAt)? _hopelessSince;
+    private ClusterConfiguration? _marked;
     private int _rounds;
+    private long _boundTerm;                    // of the leader that has set the bound
 
     /// <summary>
     /// The end of the log before the loss, or (0, 0) if no loss is known. If no voter has these entries, it becomes the
     /// end of the voters' longest log.
     /// </summary>
     public (long Term, long Index) End { get; set; }
+
+    /// <summary>
+    /// The end of a log that has every committed entry that this node has lost, also after <see cref="End"/>. A leader
+    /// or the answers of all voters tell it. It is (0, 0) unless the node was told to <see cref="AwaitBound"/>.
+    /// </summary>
+    public (long Term, long Index) Bound { get; private set; }
+
+    /// <summary>Whether the node cannot judge any candidate's log yet.</summary>
+    public bool AwaitsBound => Bound == Unknown;
+
+    /// <summary>Whether the log ends before <see cref="End"/> or before <see cref="Bound"/>.</summary>
+    public bool MayBeMissing => AreMissing || IsBelowBound;
 
     /// <summary>Whether the entries may still be on another disk, so that only an operator may give them up.</summary>
     public bool NeedsConsent { get; set; }
@@ -50,10 +70,11 @@ internal sealed class LostEntries(Replica replica)
     public bool LacksState => State is not null && AreMissing;
 
     /// <summary>
-    /// The members as of <see cref="End"/>. While a repair refills the log from its beginning, the ledger's own
-    /// configuration is an outdated one.
+    /// The members as of <see cref="End"/>. The ledger's own configuration may be outdated, because the lost entries
+    /// can include changes of the members.
     /// </summary>
-    public ClusterConfiguration Members => LacksState ? State!.Members : replica.Ledger.Configuration;
+    public ClusterConfiguration Members =>
+        LacksState ? State!.Members : AreMissing && _marked is not null ? _marked : replica.Ledger.Configuration;
 
     /// <summary>
     /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election. Or
@@ -61,6 +82,24 @@ internal sealed class LostEntries(Replica replica)
     /// </summary>
     public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
         && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
+
+    private bool IsBelowBound => !EntryLog.Covers(replica.Ledger.Log.End, Bound);
+
+    /// <summary>Makes the node withhold its vote until it knows a <see cref="Bound"/>.</summary>
+    /// <param name="marked">The members before the loss, or null if they are not known.</param>
+    public void AwaitBound(ClusterConfiguration? marked) => (Bound, _marked) = (Unknown, marked);
+
+    /// <summary>
+    /// A leader has announced its commit index. A log that reaches this index and has an entry of the leader's term has
+    /// all that is committed. Only its first announcement counts, so that a busy leader cannot keep the bound ahead.
+    /// </summary>
+    public void LeaderHeard(long term, long committed)
+    {
+        if (!IsBelowBound)
+            Bound = default;
+        else if (_boundTerm != term)
+            (Bound, _boundTerm) = ((term, committed), term);
+    }
 
     /// <summary>
     /// There is no leader: asks each other voter for the end of its log. Earlier answers do not count any more, because
@@ -88,10 +127,17 @@ internal sealed class LostEntries(Replica replica)
         Conclude(turn);
     }
 
+    /// <summary>This node's own answer to that question.</summary>
+    public VoteReply WithLogEnd(VoteReply refusal)
+    {
+        var end = LacksState ? End : replica.Ledger.Log.End;
+        return refusal with { LogEndTerm = end.Term, LogEndIndex = end.Index, LacksState = LacksState };
+    }
+
     /// <summary>Handles a voter's answer.</summary>
     public void Answered(NodeId from, VoteReply reply, Turn turn)
     {
-        if (!AreMissing || reply.LogEndIndex is not { } index || reply.Asked != replica.Ledger.Term + 1
+        if (!MayBeMissing || reply.LogEndIndex is not { } index || reply.Asked != replica.Ledger.Term + 1
             || reply.AskedBy != replica.Ledger.Bootstrap!.Incarnation || !_silent.Remove(from))
             return;
         if (!EntryLog.Covers(_longest, (reply.LogEndTerm, index)))
@@ -104,6 +150,8 @@ internal sealed class LostEntries(Replica replica)
 
     private void Conclude(Turn turn)
     {
+        if (_silent.Count == 0 && IsBelowBound)
+            Bound = _longestSound;
         if (_silent.Count == 0 && LacksState && !FindsCopy())
             return;
         if (_silent.Count == 0 && !LacksState && NeedsConsent && !Hopes(EntryLog.Covers(_longest, End)))

@@ -244,6 +244,8 @@ internal static class EventCodec
         ReplayDigestCodec.Write(to, 10, mark.Digest);
         if (mark.JournalInside is { } journal)
             to.Text(11, journal);
+        if (mark.LastMembers is { } members)
+            LogCodec.Write(to, 12, members);
     }
 
     private static HighWaterMark ReadHighWaterMark(WireReader from)
@@ -251,6 +253,7 @@ internal static class EventCodec
         long incarnation = 0, epoch = 0, position = 0, term = 0, lastLogTerm = 0, lastLogIndex = 0, divergedAt = 0;
         var isCopy = false;
         string? journal = null;
+        ClusterConfiguration? members = null;
         ReplayDigest? digest = null;
         NodeId? votedFor = null;
         while (from.Next())
@@ -268,6 +271,7 @@ internal static class EventCodec
                 case 9: isCopy = from.Flag(); break;
                 case 10: digest = ReplayDigestCodec.Read(from.Message()); break;
                 case 11: journal = from.Text(); break;
+                case 12: members = LogCodec.ReadConfiguration(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
@@ -278,6 +282,7 @@ internal static class EventCodec
             IsCopy = isCopy,
             Digest = digest,
             JournalInside = journal,
+            LastMembers = members,
         };
     }
 

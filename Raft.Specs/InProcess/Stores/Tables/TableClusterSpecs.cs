@@ -33,6 +33,27 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void A_node_whose_journal_has_lost_events_helps_elect_no_leader_while_a_voter_is_down()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana"));
+        Cluster.Advance(TimeSpan.FromSeconds(2));
+        var (leader, damaged) = (_ward.Leader, _ward.Follower);
+        var id = Actors.Node.RaftNode.NameOnDisk(damaged.Group().Name, new NodeId(damaged.Name));
+        Cluster.Crash(leader);
+        Cluster.Crash(damaged);
+        Cluster.World.Disk.LoseLast(id, events: 1);
+
+        Cluster.Restart(damaged);
+        Cluster.Advance(TimeSpan.FromSeconds(20));
+        Assert.Contains(Cluster.Log, line => line.Contains($"{leader.Name} may have them", StringComparison.Ordinal));
+
+        Cluster.Restart(leader);
+        Cluster.WaitForLeader();
+        Assert.Equal("User { Email = ana }", users.Read(new Show(1), damaged));
+    }
+
+    [Fact]
     public void A_node_with_an_edited_default_serves_and_warns_once_of_older_backups()
     {
         var users = new UserTables(_ward);

@@ -143,6 +143,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             DivergedAt = s.Coin() ? s.Number() : 0,
             IsCopy = s.Coin(),
             JournalInside = s.Coin() ? null : $"a{s.Text()}",
+            LastMembers = s.Coin() ? null : s.Configuration(),
             Digest = s.Coin() ? null : new(s.Random.Next(9), s.Number(), s.Number(), s.Number(), (ulong)s.Number())
             {
                 Sample = s.Coin() ? null : new(s.Number(), s.Random.Next(1, 2000), (ulong)s.Number()),

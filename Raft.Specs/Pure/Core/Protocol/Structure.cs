@@ -42,7 +42,7 @@ internal static class Structure
         nameof(NodeStatus.Veto), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),
-        nameof(ShardsCounted.HasExisted), nameof(HighWaterMark.JournalInside),
+        nameof(ShardsCounted.HasExisted), nameof(HighWaterMark.JournalInside), nameof(HighWaterMark.LastMembers),
     ];
 
     /// <summary>The newer parts of a type.</summary>

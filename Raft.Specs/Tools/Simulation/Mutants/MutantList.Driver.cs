@@ -175,6 +175,16 @@ internal static partial class MutantList
         new("gives lost entries up without an operator's consent", nameof(LostEntries),
             "!LacksState && NeedsConsent &&",
             "LacksState && NeedsConsent &&") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
+        new("votes as if its mark had all that it lost", nameof(LostEntries),
+            "= (Unknown, marked)", "= (End, marked)") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("votes before a leader has sent it all committed entries", nameof(LostEntries),
+            "((term, committed), term)", "((term, 0 * committed), term)")
+        { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("ignores the longest log that the voters have reported", nameof(LostEntries),
+            "Bound = _longestSound;", "Bound = End;") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("asks the voters of its shortened log", nameof(LostEntries),
+            "AreMissing && _marked is not null", "LacksState && _marked is not null")
+        { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("takes an outdated copy of its journal", nameof(JournalEvidence),
             "Found.Generation < Noted.Generation",
             "Found.Generation < 0") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },

@@ -60,8 +60,9 @@ internal static partial class MutantList
             "replica.Lost.LacksState ? replica.Lost.State!",
             "ledger.Term < 0 ? replica.Lost.State!")
         { Spec = nameof(StateRepairSpecs) },
-        new("takes a damaged voter for one that never had the entries", nameof(Role),
-            "replica.Lost.LacksState ? replica.LostEnd : Log.End", "Log.End") { Spec = nameof(StateRepairSpecs) },
+        new("takes a damaged voter for one that never had the entries", nameof(LostEntries),
+            "LacksState ? End : replica.Ledger.Log.End",
+            "replica.Ledger.Log.End") { Spec = nameof(StateRepairSpecs) },
         new("a repair takes no snapshot until it has its whole log", nameof(SnapshotManager),
             ".KnowsMembers)", ".KnowsMembers && !Replica.Lost.LacksState)") { Spec = nameof(RecoveryOrderSpecs) },
         new("a repair never tries the older snapshot", nameof(RecoveryOrder),
