@@ -233,7 +233,7 @@ internal abstract class Role(Replica replica)
 
     /// <summary>The incarnation of the disk with which a member joined, or 0 if it is not known yet.</summary>
     internal virtual long IncarnationOf(NodeId member) =>
-        Ledger.Configuration.Members.TryGetValue(member, out var known) ? known.Incarnation : 0;
+        replica.Lost.MarkedMembers.Members.TryGetValue(member, out var known) ? known.Incarnation : 0;
 
     /// <summary>Records the disk of a member, and what it has applied.</summary>
     internal virtual void RecordSender(Received received, Turn turn)

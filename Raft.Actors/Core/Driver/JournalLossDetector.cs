@@ -54,7 +54,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         mark is not null && BelongsTo(mark, ledger)
         && !EntryLog.Covers(ledger.Log.End, (mark.LastLogTerm, mark.LastLogIndex))
             ? $"the journal has lost its last entries: it ends at {ledger.Log.LastIndex}, and had entries up to "
-                + $"{mark.LastLogIndex}. If it lies on another disk, check that the disk is mounted. "
+                + $"{mark.LastLogIndex} or further. If it lies on another disk, check that the disk is mounted. "
                 + "The entries may have been acknowledged, so prefer a node or a copy that has them"
             : null;
 

@@ -73,8 +73,11 @@ internal sealed class LostEntries(Replica replica)
     /// The members as of <see cref="End"/>. The ledger's own configuration may be outdated, because the lost entries
     /// can include changes of the members.
     /// </summary>
-    public ClusterConfiguration Members =>
-        LacksState ? State!.Members : AreMissing && _marked is not null ? _marked : replica.Ledger.Configuration;
+    public ClusterConfiguration Members => LacksState ? State!.Members : MarkedMembers;
+
+    /// <summary>The members in the mark while the journal lacks its entries, and otherwise those of the log.</summary>
+    public ClusterConfiguration MarkedMembers =>
+        _marked is not null && AreMissing ? _marked : replica.Ledger.Configuration;
 
     /// <summary>
     /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election. Or

@@ -76,17 +76,8 @@ public sealed class LaggingMarkSpecs
     [Fact]
     public void The_nodes_also_wait_for_a_voter_that_their_lost_entries_have_added()
     {
-        var cluster = new SimulatedCluster(3) { Adjusts = settings => settings with { AcceptsLostEntries = true } };
-        var first = cluster.All.ToList();
-        foreach (var node in first)
-        {
-            node.Crash();
-            node.JournalPlace = Outside;
-            cluster.Restart(node);
-        }
-
-        var leader = cluster.Elect();
-        cluster.Run(Long);
+        var cluster = ClusterWithJournalsOutside();
+        var (first, leader) = (cluster.All.ToList(), cluster.Leader!);
         var written = first.ConvertAll(node => node.Disk.Written);
         var added = cluster.Add("n4");
         Member[] members = [.. cluster.First.Members.Values, new(added.Id, "host4:1")];
@@ -98,11 +89,7 @@ public sealed class LaggingMarkSpecs
 
         var (term, last) = added.Replica.Ledger.Log.End;
         added.Crash();
-        foreach (var (node, kept) in first.Zip(written))
-        {
-            node.Crash();
-            node.Disk.LoseLast((int)(node.Disk.Written - kept));
-        }
+        GoBack(first, written);
 
         first.ForEach(cluster.Restart);
         Assert.False(cluster.RunUntil(() => cluster.Leader is not null, Long));
@@ -111,6 +98,35 @@ public sealed class LaggingMarkSpecs
         cluster.Run(Long);
         Assert.All(cluster.All, node => Assert.True(node.AppliedIndex > last));
         Assert.All(cluster.All, node => Assert.Equal(term, node.Replica.Ledger.Log.TermAt(last)));
+    }
+
+    [Fact]
+    public void The_nodes_elect_a_voter_whose_new_disk_only_their_lost_entries_name()
+    {
+        var cluster = ClusterWithJournalsOutside();
+        var leader = cluster.Leader!;
+        var replaced = cluster.All.First(node => node != leader);
+        var others = cluster.All.Where(node => node != replaced).ToList();
+        var written = others.ConvertAll(node => node.Disk.Written);
+        Member[] members = [.. cluster.First.Members.Values];
+        cluster.Ask(leader, new ChangeMembership(
+            [.. members.Where(member => member.Node != replaced.Id)], [.. others.Select(node => node.Id)]));
+        cluster.Run(Long);
+        replaced.Crash();
+        replaced.ReplaceDisk();
+        replaced.Start(ClusterConfiguration.Empty);
+        foreach (var voters in new[] { others, cluster.All })
+        {
+            cluster.Ask(leader, new ChangeMembership(members, [.. voters.Select(node => node.Id)]));
+            cluster.Run(Long);
+        }
+
+        var last = replaced.Disk.LastIndex;
+        GoBack(others, written);
+        others.ForEach(cluster.Restart);
+        cluster.Run(Long);
+
+        Assert.All(cluster.All, node => Assert.True(node.AppliedIndex > last));
     }
 
     /// <summary>Version 0.6.0 stays available here, and its programs must keep working.</summary>
@@ -124,6 +140,31 @@ public sealed class LaggingMarkSpecs
         damaged.Tell(From(behind, VoteRequestOf(behind, damaged.Disk.Term + 1)));
 
         Assert.True(cluster.RunUntil(() => damaged.Disk.Vote == behind.Id, Long));
+    }
+
+    private static SimulatedCluster ClusterWithJournalsOutside()
+    {
+        var cluster = new SimulatedCluster(3) { Adjusts = settings => settings with { AcceptsLostEntries = true } };
+        foreach (var node in cluster.All)
+        {
+            node.Crash();
+            node.JournalPlace = Outside;
+            cluster.Restart(node);
+        }
+
+        cluster.Elect();
+        cluster.Run(Long);
+        return cluster;
+    }
+
+    /// <summary>Crashes the nodes, and cuts their journals down to earlier lengths.</summary>
+    private static void GoBack(List<SimulatedNode> nodes, List<long> written)
+    {
+        foreach (var (node, kept) in nodes.Zip(written))
+        {
+            node.Crash();
+            node.Disk.LoseLast((int)(node.Disk.Written - kept));
+        }
     }
 
     private static bool VotesFor(SimulatedCluster cluster, SimulatedNode voter, SimulatedNode candidate)

@@ -183,7 +183,7 @@ internal static partial class MutantList
         new("ignores the longest log that the voters have reported", nameof(LostEntries),
             "Bound = _longestSound;", "Bound = End;") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("asks the voters of its shortened log", nameof(LostEntries),
-            "AreMissing && _marked is not null", "LacksState && _marked is not null")
+            "_marked is not null && AreMissing", "_marked is not null && LacksState")
         { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("takes an outdated copy of its journal", nameof(JournalEvidence),
             "Found.Generation < Noted.Generation",
