@@ -116,8 +116,11 @@ internal sealed record RecoveryPlan(
             yield return new(RecoveryState.Empty, "has no data here");
         else if (RecoveryEvents.RemovalOf(last, Node.Node) is { } removal)
             yield return new(RecoveryState.Removed, "was removed", $"{removal}. Use it only if they are all lost");
-        if (Lost is not null && !isRecovered && new[] { last.Voters, last.Outgoing }
-            .All(voters => voters.IsEmpty || 2 * voters.Except(Lost).Count > voters.Count))
+        var lost = JournalLossDetector.LostEntries(mark, ledger);
+        // A node that has stored its members in the mark does not vote after a loss while another voter is gone.
+        var gone = lost is not null && mark!.LastMembers is not null ? Lost?.Append(Node.Node) : Lost;
+        if (gone is not null && !isRecovered && new[] { last.Voters, last.Outgoing }
+            .All(voters => voters.IsEmpty || 2 * voters.Except(gone).Count > voters.Count))
             yield return new(RecoveryState.Intact, "keeps its majority");
         if (JournalLossDetector.OutvotedAt(mark, ledger) is > 0 and var index)
             yield return new(
@@ -125,7 +128,7 @@ internal sealed record RecoveryPlan(
                 $"differs from the majority at index {index}. If it is right, use --group {group}",
                 $"the state of {Node.Node} differs from the majority at index {index}, and the new cluster would have "
                 + "that state. Use another node or a backup, unless you know that this state is right");
-        if (JournalLossDetector.LostEntries(mark, ledger) is { } lost)
+        if (lost is not null)
             yield return new(RecoveryState.Suspect, $"{lost}. If there is none, use --group {group}", lost);
         if (isRecovered)
             yield return RecoveryFinding.Recovered;

@@ -38,6 +38,19 @@ public sealed class RecoveryPlanSpecs
         Assert.False(OfSome.IsDone(numbered, [numbered], wasPicked: false));
     }
 
+    [Theory]
+    [InlineData(true, "the journal has lost its last entries")]
+    [InlineData(false, "keeps its majority")]
+    public void A_replica_that_withholds_its_vote_after_a_loss_is_no_part_of_a_majority(bool withholds, string finding)
+    {
+        var mark = new HighWaterMark(Disk, 0, 1, 7, null, 7, LastLogIndex: 5)
+        {
+            LastMembers = withholds ? ClusterConfiguration.Of(Members) : null,
+        };
+
+        Assert.StartsWith(finding, Judge(OfSet with { Lost = [Members[1].Node] }, Data(Members), mark).Finding.Text);
+    }
+
     [Fact]
     public void A_removed_replica_is_skipped_unless_its_number_is_given()
     {
