@@ -32,7 +32,8 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         var guard = JournalGuard.Of(system.Settings.Config, settings);
         guard?.BeforeCreation();
         // Only a warning, because a replica whose journal is lost for good must remain deletable.
-        if (guard?.IsOutOfReach(_owner) == true)
+        var isOutOfReach = guard?.IsOutOfReach(_owner) == true;
+        if (isOutOfReach)
             system.Log.Warning(
                 "The journal of group {0} is not in its place, so its deletion uses a second one. If a disk is not "
                 + "mounted, follow \"A second journal\" in data-folder.md, and then repeat the deletion", group);
@@ -49,6 +50,9 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
                 ? await ConfirmRemoval(through, timeout, cancel).ConfigureAwait(false)
                 : _ledger.Configuration);
             cancel.ThrowIfCancellationRequested();
+            // An older copy of the journal would bring the replica back, with members that have changed since.
+            if (!isOutOfReach)
+                guard?.Claim(records.Journal, _owner, outdatesCopies: true);
             await records.Write(number = end + 1, tombstone).ConfigureAwait(false);
         }
 

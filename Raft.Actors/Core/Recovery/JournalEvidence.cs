@@ -6,7 +6,8 @@ namespace Raft.Actors.Driver;
 /// <summary>What tells the file of a journal from other journals and from its own copies.</summary>
 /// <param name="Identity">A random number in the file, which its copies share; 0 until a node claims it.</param>
 /// <param name="Generation">
-/// A counter in the file. It grows when a node continues in this copy after a loss, and so outdates the other ones.
+/// A counter in the file. It grows when a node continues in this copy after a loss, or is deleted from it, and so
+/// outdates the other ones.
 /// </param>
 /// <param name="Birth">What the file system knows the file by. A rename keeps it, and a copy has another.</param>
 internal sealed record JournalStamp(int Identity, int Generation, string Birth)
@@ -37,7 +38,8 @@ internal sealed record JournalEvidence(JournalStamp Found, long Highest, Journal
     /// <summary>Whether the node must refuse the journal. Nobody can override that, except by a recovery.</summary>
     public bool IsAnother => Noted switch
     {
-        _ when LastEvent is null => HasOutlivedFolder && WasRefused,        // a note may have outlived the databases
+        // A new node, whose note may have outlived the databases, or a deleted one.
+        _ when LastEvent is null => HasOutlivedFolder && (WasRefused || Found.Generation < Noted?.Generation),
         null => IsShort,
         _ when Noted.IsSameFile(Found) => false,        // if it is short, it is damaged, and a leader repairs it
         _ when Found.Identity == 0 => IsShort || Highest == 0,      // an earlier version may have made it

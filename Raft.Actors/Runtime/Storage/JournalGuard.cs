@@ -170,7 +170,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         }
     }
 
-    private string Refusal(string id) => LastEventOf(id) is null
+    private string Refusal(string id) => LastEventOf(id) is null && !HasNote(id)
         ? $"{id} has refused {_refusals.Target} before its data folder was emptied. With that journal it would forget "
             + "its votes and acknowledgements, so move it aside too, with its -wal and -shm"
         : $"{events.File} is not the journal that {id} has used: it is another one or an older copy, or has lost "
@@ -193,14 +193,16 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>Null if the plug-in will report damage.</summary>
     private JournalEvidence? EvidenceOf(string id)
     {
-        // The node may be running. It writes an event before its mark, and Note deletes notes before it sets an
-        // identity, so this reads each pair in the other order.
-        var last = LastEventOf(id);
+        // The node may be running. It writes an event before its mark, so this reads them in the other order. A
+        // claim changes both the stamp and the note, so those count only if the note has stayed the same.
+        var (last, note) = (LastEventOf(id), _notes.Read(id));
         try
         {
             using var journal = events.Open();
             var (stamp, highest) = (journal?.Stamp() ?? new(0, 0, ""), journal?.HighestNumberOf(id) ?? 0);
-            return new JournalEvidence(stamp, highest, _notes.Read(id), last) { WasRefused = _refusals.Has(id) };
+            return _notes.Read(id) == note
+                ? new JournalEvidence(stamp, highest, note, last) { WasRefused = _refusals.Has(id) }
+                : EvidenceOf(id);
         }
         catch (SqliteException)
         {

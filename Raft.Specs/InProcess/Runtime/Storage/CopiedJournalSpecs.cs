@@ -119,6 +119,26 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await AssertRefused("old", "disk/real.db");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_old_copy_does_not_bring_a_deleted_replica_back_even_as_a_clone(bool runsAgain)
+    {
+        await MoveAndWrite();
+        await using (var host = Host("disk/real.db"))
+        {
+            Assert.True(await host[0].Destroy("old"));
+            if (runsAgain)                      // as a shard that moves away and back
+                await new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0").Forget();
+        }
+
+        if (runsAgain)
+            await RunUntilMark("old", "disk/real.db", state: 3);
+        await Overwrite("disk/real.db", with: "disk/former.db");
+
+        await AssertRefused("old", "disk/real.db");
+    }
+
     [UnixFact]
     public async Task A_refused_copy_stays_refused_when_the_data_folder_is_replaced()
     {

@@ -64,6 +64,16 @@ public sealed class JournalEvidenceSpecs
         Assert.Equal(
             isRefused, new JournalEvidence(Copy, highest, Own, LastEvent: null) { WasRefused = wasRefused }.IsAnother);
 
+    [Fact]
+    public void A_deleted_node_refuses_its_events_in_a_copy_from_before_the_deletion()
+    {
+        var older = Own with { Generation = 0 };
+
+        Assert.True(new JournalEvidence(older, Highest: 9, Own, LastEvent: null).IsAnother);
+        Assert.False(new JournalEvidence(Copy, Highest: 10, Own, LastEvent: null).IsAnother);
+        Assert.False(new JournalEvidence(older, Highest: 0, Own, LastEvent: null).IsAnother);
+    }
+
     [Theory]
     [InlineData("journal.db/events", false)]    // it is damaged, and a leader repairs it
     [InlineData("other.db/events", true)]
