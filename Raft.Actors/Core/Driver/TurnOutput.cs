@@ -21,9 +21,10 @@ internal sealed class TurnOutput(
     /// <summary>Reports new members and their addresses before the node sends them messages.</summary>
     public void UpdateMembers()
     {
-        if (ReferenceEquals(_members, node.Ledger.Configuration))
+        var members = node.Role.Replica.Lost.MarkedMembers;
+        if (ReferenceEquals(_members, members))
             return;
-        _members = node.Ledger.Configuration;
+        _members = members;
         effects.UpdateMembers(_members);
     }
 

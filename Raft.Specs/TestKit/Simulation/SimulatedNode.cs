@@ -291,9 +291,10 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             _driver!.Wake();
     }
 
-    public void UpdateMembers(ClusterConfiguration configuration)
-    {
-    }
+    /// <summary>The members whose addresses a real transport would have got last.</summary>
+    public ClusterConfiguration? Reachable { get; private set; }
+
+    public void UpdateMembers(ClusterConfiguration configuration) => Reachable = configuration;
 
     public void Restart() => cluster.After(TimeSpan.Zero, WhileUp(_ =>
     {

@@ -93,6 +93,7 @@ public sealed class LaggingMarkSpecs
 
         first.ForEach(cluster.Restart);
         Assert.False(cluster.RunUntil(() => cluster.Leader is not null, Long));
+        Assert.All(first, node => Assert.True(node.Reachable!.IsMember(added.Id)));
 
         cluster.Restart(added);
         cluster.Run(Long);
