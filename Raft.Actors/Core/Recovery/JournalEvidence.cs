@@ -15,6 +15,9 @@ internal sealed record JournalStamp(int Identity, int Generation, string Birth)
     /// <summary>Whether a stamp is of the same file as this earlier one.</summary>
     public bool IsSameFile(JournalStamp found) =>
         found.Identity == Identity && found.Generation >= Generation && found.Birth == Birth;
+
+    /// <summary>Whether a stamp is of a copy that this one has outdated.</summary>
+    public bool Outdates(JournalStamp found) => found.Identity == Identity && found.Generation < Generation;
 }
 
 /// <summary>
@@ -38,15 +41,20 @@ internal sealed record JournalEvidence(JournalStamp Found, long Highest, Journal
     /// <summary>Whether the node must refuse the journal. Nobody can override that, except by a recovery.</summary>
     public bool IsAnother => Noted switch
     {
-        // A new node, whose note may have outlived the databases, or a deleted one.
-        _ when LastEvent is null => HasOutlivedFolder && (WasRefused || Found.Generation < Noted?.Generation),
-        null => IsShort,
+        null => LastEvent is null ? HasOutlivedFolder && WasRefused : IsShort,
         _ when Noted.IsSameFile(Found) => false,        // if it is short, it is damaged, and a leader repairs it
+        // A deleted node, or a new one whose note has outlived the databases.
+        _ when LastEvent is null => HasOutlivedFolder && (WasRefused || !IsCurrent(Noted)),
         _ when Found.Identity == 0 => IsShort || Highest == 0,      // an earlier version may have made it
-        _ => Found.Identity != Noted.Identity || Found.Generation < Noted.Generation || IsShort,
+        _ => !IsCurrent(Noted) || IsShort,
     };
 
+    /// <summary>Whether the node has a note but no data, so its events in another journal are outdated.</summary>
+    public bool HasLeft => Noted is not null && (LastEvent ?? 0) == 0;
+
     private bool IsShort => LastEvent > Highest;
+
+    private bool IsCurrent(JournalStamp noted) => Found.Identity == noted.Identity && !noted.Outdates(Found);
 
     /// <summary>
     /// Whether a node must refuse a journal inside its folder. If that lacks entries, it counts as damaged only if the

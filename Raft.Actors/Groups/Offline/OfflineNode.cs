@@ -315,20 +315,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         return report;
     }
 
-    /// <summary>Whether the node refuses its journal, and has no entry and no snapshot to recover.</summary>
-    internal async Task<bool> RefusesEmptyLog() =>
-        JournalGuard.Of(system.Settings.Config, settings)?.WhyNotOwn(RaftNode.NameOnDisk(group, settings.Node)) != null
-        && await Read(_ => { }).ConfigureAwait(false) is { Damage: null, Ledger.Log.LastIndex: 0 };
-
-    /// <summary>Lets such a node start. It has no history with which the events of that journal could mix.</summary>
-    internal async Task AcceptEmptyLog()
-    {
-        var records = new PluginRecords(system, settings, RaftNode.NameOnDisk(group, settings.Node));
-        JournalGuard.Of(system.Settings.Config, settings)!
-            .Claim(records.Journal, RaftNode.NameOnDisk(group, settings.Node), outdatesCopies: true);
-        await records.Last().ConfigureAwait(false);     // the plug-in answers after the claim
-        RequireOwnJournal();
-    }
+    /// <summary>The way out for a replica that refuses its journal and has nothing to recover; or null.</summary>
+    internal Task<EmptyRefusal?> FindEmptyRefusal() => EmptyRefusal.Find(this, system, group, settings);
 
     private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
     {

@@ -118,6 +118,9 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <summary>Whether a node has data here, but its journal is missing or another one.</summary>
     public bool IsOutOfReach(string id) => IsMissedBy([id]) || WhyNotOwn(id) is not null;
 
+    /// <summary>Whether a node refuses the journal, and has no data of its own, as after a deletion.</summary>
+    public bool HasLeft(string id) => !IsExempt && EvidenceOf(id) is { IsAnother: true, HasLeft: true };
+
     /// <summary>Whether a node has a readable note.</summary>
     public bool HasNote(string id) => _notes.Read(id) is not null;
 
@@ -137,10 +140,13 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
         _refusals.Remove(id);
         if (!outdatesCopies && _notes.Read(id)?.IsSameFile(journal.Stamp) == true)
             return;
-        if (journal.Stamp.Identity == 0)
+        // A higher generation alone would also make the file acceptable to the nodes that have outdated it.
+        var stamp = journal.Stamp;
+        if (stamp.Identity == 0 || (outdatesCopies && _notes.Ids.Any(one => _notes.Read(one)?.Outdates(stamp) == true)))
         {
-            // The other nodes that would accept this file now must still do so once it has an identity.
-            foreach (var other in _notes.Ids.Where(one => EvidenceOf(one) is { IsAnother: false, LastEvent: not null }))
+            // The other nodes that would accept this file now must still do so with its new identity.
+            foreach (var other in _notes.Ids.Where(
+                one => EvidenceOf(one) is { IsAnother: false } and ({ LastEvent: not null } or { Highest: > 0 })))
                 _notes.Delete(other);
             journal.CreateIdentity();
         }

@@ -116,8 +116,8 @@ internal sealed class RecoverVerb : Verb
 
     private async Task<int> RecoverGroup(ParseResult line, OfflineSystem offline, RecoveryPlan plan)
     {
-        if (await offline.Node.RefusesEmptyLog())
-            return await BeginEmpty(line, offline);
+        if (await offline.Node.FindEmptyRefusal() is { } refusal)
+            return await BeginEmpty(line, offline.Plan, refusal);
         var (node, report) = (offline.Plan, await offline.Read(_ => { }));
         if (LogVerb.Damage(report) is { } damage)
         {
@@ -141,15 +141,13 @@ internal sealed class RecoverVerb : Verb
         return ExitCode.Done;
     }
 
-    /// <summary>Ends the refusal of a replica without data, which would keep its whole host from starting.</summary>
-    private async Task<int> BeginEmpty(ParseResult line, OfflineSystem offline)
+    private async Task<int> BeginEmpty(ParseResult line, StoppedNode node, EmptyRefusal refusal)
     {
-        var node = offline.Plan;
-        WriteError(line, $"{node.Name} refuses its journal, and has no snapshot and no entry of {node.Group} to "
-            + "recover. If you continue, it gives up its former journal, and starts without data");
+        WriteError(line, $"{node.Name} refuses its journal, and has no data of {node.Group} to recover. If you "
+            + "continue, it gives up its former journal and any entries from before a deletion, and starts empty");
         if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {node.Name} to continue") != node.Name)
             throw new UsageException($"nothing was changed: type {node.Name}, or use --yes");
-        await offline.Node.AcceptEmptyLog();
+        await refusal.End();
         Print(line, new() { ["node"] = node.Name, ["term"] = 0, ["lastIndex"] = 0, ["members"] = new JsonArray() },
             $"{node.Name} has no data of {node.Group}, and now accepts its journal. If the group has lost its "
             + "majority, recover it on another node, or restore a backup.");

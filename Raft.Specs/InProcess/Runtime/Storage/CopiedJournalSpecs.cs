@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Offline;
 using Raft.Actors.Storage;
 using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.Processes;
@@ -137,6 +138,22 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await Overwrite("disk/real.db", with: "disk/former.db");
 
         await AssertRefused("old", "disk/real.db");
+    }
+
+    [Fact]
+    public async Task A_deleted_replica_stays_gone_when_another_one_is_recovered_from_the_old_copy()
+    {
+        await RunUntilMark("moved", "disk/former.db", state: 7);
+        await MoveAndWrite();
+        await using (var host = Host("disk/real.db"))
+            Assert.True(await host[0].Destroy("moved"));
+
+        await Recover("old", "disk/former.db");
+
+        await AssertRefused("moved", "disk/former.db");
+        await using (var host = Host("disk/former.db"))
+            await (await new OfflineNode(host.Systems[0], "moved", SettingsOf(host)).FindEmptyRefusal())!.End();
+        Assert.Equal((1, 0), (await Read("old", "disk/former.db"), await Read("moved", "disk/former.db")));
     }
 
     [UnixFact]

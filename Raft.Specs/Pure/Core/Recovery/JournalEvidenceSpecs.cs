@@ -60,9 +60,13 @@ public sealed class JournalEvidenceSpecs
     [InlineData(9, false, false)]
     [InlineData(9, true, true)]
     public void A_node_without_any_record_refuses_only_the_events_that_it_has_refused_before(
-        long highest, bool wasRefused, bool isRefused) =>
-        Assert.Equal(
-            isRefused, new JournalEvidence(Copy, highest, Own, LastEvent: null) { WasRefused = wasRefused }.IsAnother);
+        long highest, bool wasRefused, bool isRefused)
+    {
+        var evidence = new JournalEvidence(Copy, highest, Noted: null, LastEvent: null) { WasRefused = wasRefused };
+
+        Assert.Equal((isRefused, isRefused), (evidence.IsAnother, (evidence with { Noted = Own }).IsAnother));
+        Assert.False((evidence with { Noted = Copy }).IsAnother);
+    }
 
     [Fact]
     public void A_deleted_node_refuses_its_events_in_a_copy_from_before_the_deletion()
