@@ -75,9 +75,11 @@ internal sealed class LostEntries(Replica replica)
     /// </summary>
     public ClusterConfiguration Members => LacksState ? State!.Members : MarkedMembers;
 
-    /// <summary>The members in the mark while the journal lacks its entries, and otherwise those of the log.</summary>
-    public ClusterConfiguration MarkedMembers =>
-        _marked is not null && AreMissing ? _marked : replica.Ledger.Configuration;
+    /// <summary>Whether the node takes its members from its mark, because its journal lacks entries.</summary>
+    public bool ReliesOnMark => _marked is not null && AreMissing;
+
+    /// <summary>The members in the mark while the node relies on it, and otherwise those of the log.</summary>
+    public ClusterConfiguration MarkedMembers => ReliesOnMark ? _marked! : replica.Ledger.Configuration;
 
     /// <summary>
     /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election. Or

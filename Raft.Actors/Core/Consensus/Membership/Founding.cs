@@ -172,6 +172,9 @@ internal sealed class Founding(Replica replica)
     public bool Objects(Received received, Turn turn)
     {
         Expire(turn.Now);
+        // Such a node may look empty, but it is a voter, and its mark keeps it from voting for a founder.
+        if (received.Message is RequestVote or VoteReply && replica.Lost.ReliesOnMark)
+            return false;
         if (Location is not null && replica.Ledger.IsEmpty)
             return !Location().Invites(replica.Self, received);
         if (OwnObjection is null || received.Message is AppendEntries { LeaderCommit: > 0 } or InstallSnapshot

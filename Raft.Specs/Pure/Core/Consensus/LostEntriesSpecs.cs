@@ -62,6 +62,26 @@ public sealed class LostEntriesSpecs
         Assert.Equal((false, 2, 3L), (answer.Granted, answer.LogEndTerm, answer.LogEndIndex));
     }
 
+    /// <summary>Its journal has gone back to the time before the shard came to its host.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_empty_replica_of_a_placed_set_answers_only_if_its_mark_shows_that_it_has_lost_entries(bool hasLost)
+    {
+        var ledger = new Ledger();
+        ledger.Apply(new NodeBootstrapped("c", Me, 1, ClusterConfiguration.Empty));
+        var node = new Replica(Me, new ConsensusSettings(), ledger, new Random(1), Start)
+        {
+            LostEnd = hasLost ? (2, 4) : default,
+        };
+        node.Founding.Location = () => ShardLocation.Unknown;
+        node.Lost.AwaitBound(_node.Ledger.Configuration);
+
+        var turn = new Follower(node, Start).Receive(Other, new RequestVote(3, 9, 2, true) { AsksLogEnd = true }, Now);
+
+        Assert.Equal(hasLost ? 1 : 0, turn.Promises.Count);
+    }
+
     private void Ask(TimeSpan at)
     {
         var turn = _role.On(ElectionTimeout.Instance, at);

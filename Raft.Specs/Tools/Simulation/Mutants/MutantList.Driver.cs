@@ -185,6 +185,9 @@ internal static partial class MutantList
         new("asks the voters of its shortened log", nameof(LostEntries),
             "_marked is not null && AreMissing", "_marked is not null && LacksState")
         { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("stays silent if its journal has lost all its entries", nameof(Founding),
+            "&& replica.Lost.ReliesOnMark", "&& replica.Lost.LacksState")
+        { IsForSpecs = true, Spec = nameof(LostEntriesSpecs) },
         new("takes an outdated copy of its journal", nameof(JournalEvidence),
             "=> !IsCurrent(Noted) || IsShort",
             "=> IsShort") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
