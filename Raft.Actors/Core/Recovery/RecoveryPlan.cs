@@ -111,14 +111,16 @@ internal sealed record RecoveryPlan(
 
     private IEnumerable<RecoveryFinding> FindingsOf(string group, Ledger ledger, HighWaterMark? mark)
     {
-        var (last, isRecovered) = (ledger.Configuration, RecoveryEvents.EndsWithRecovery(ledger));
-        if (ledger.Log.LastIndex == 0)
+        var (lost, isEmpty) = (JournalLossDetector.LostEntries(mark, ledger), ledger.Log.LastIndex == 0);
+        // The lost entries may have added this node to the shard, so the members in the mark count.
+        var marked = lost is null ? null : mark!.LastMembers;
+        var (last, isRecovered) = (marked ?? ledger.Configuration, RecoveryEvents.EndsWithRecovery(ledger));
+        if (isEmpty && marked is null)
             yield return new(RecoveryState.Empty, "has no data here");
         else if (RecoveryEvents.RemovalOf(last, Node.Node) is { } removal)
             yield return new(RecoveryState.Removed, "was removed", $"{removal}. Use it only if they are all lost");
-        var lost = JournalLossDetector.LostEntries(mark, ledger);
         // A node that has stored its members in the mark does not vote after a loss while another voter is gone.
-        var gone = lost is not null && mark!.LastMembers is not null ? Lost?.Append(Node.Node) : Lost;
+        var gone = marked is not null ? Lost?.Append(Node.Node) : Lost;
         if (gone is not null && !isRecovered && new[] { last.Voters, last.Outgoing }
             .All(voters => voters.IsEmpty || 2 * voters.Except(gone).Count > voters.Count))
             yield return new(RecoveryState.Intact, "keeps its majority");
@@ -129,7 +131,10 @@ internal sealed record RecoveryPlan(
                 $"the state of {Node.Node} differs from the majority at index {index}, and the new cluster would have "
                 + "that state. Use another node or a backup, unless you know that this state is right");
         if (lost is not null)
-            yield return new(RecoveryState.Suspect, $"{lost}. If there is none, use --group {group}", lost);
+            yield return new(
+                RecoveryState.Suspect,
+                isEmpty ? $"{lost}. Use --group {group} there" : $"{lost}. If there is none, use --group {group}",
+                lost);
         if (isRecovered)
             yield return RecoveryFinding.Recovered;
     }

@@ -51,6 +51,28 @@ public sealed class RecoveryPlanSpecs
         Assert.StartsWith(finding, Judge(OfSet with { Lost = [Members[1].Node] }, Data(Members), mark).Finding.Text);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_whose_journal_ends_before_it_has_joined_is_judged_by_the_members_in_its_mark(bool hasEntry)
+    {
+        var mark = new HighWaterMark(Disk, 0, 1, 7, null, 7, LastLogIndex: 5)
+        {
+            LastMembers = ClusterConfiguration.Of(Members),
+        };
+        var ledger = hasEntry ? Data(Members[1..]) : new Ledger();
+        if (!hasEntry)
+            ledger.Apply(new NodeBootstrapped("c", Me, Disk, ClusterConfiguration.Empty));
+        var plan = OfSet with { Lost = [Members[1].Node] };
+
+        var (stuck, intact) = (Judge(plan, ledger, mark), Judge(plan with { Lost = [new("n4")] }, ledger, mark));
+
+        Assert.Matches("^the journal has lost its last entries.* --group bank-2", stuck.Finding.Text);
+        Assert.Equal(hasEntry, stuck.Finding.Text.Contains("If there is none", StringComparison.Ordinal));
+        Assert.False(plan.IsDone(stuck, [stuck], wasPicked: false));
+        Assert.Equal("keeps its majority", intact.Finding.Text);
+    }
+
     [Fact]
     public void A_removed_replica_is_skipped_unless_its_number_is_given()
     {
