@@ -27,6 +27,9 @@ public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? D
 {
     /// <summary>Whether the cause of <see cref="Damage"/> is a full or failing disk. The data may be sound.</summary>
     public bool IsFaultOfDisk { get; internal init; }
+
+    /// <summary>Whether the only <see cref="Damage"/> is <see cref="ForeignEvents"/>, which the ledger omits.</summary>
+    internal bool HasForeignEvents { get; init; }
 }
 
 /// <summary>
@@ -44,6 +47,12 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <param name="each">Called for each record, in order.</param>
     public async Task<JournalReport> Read(Action<JournalRecord> each)
     {
+        if (await FindForeignEvents().ConfigureAwait(false) is { } foreign)
+        {
+            each(new JournalRecord(0, foreign.Snapshot));
+            return foreign.Report;
+        }
+
         LedgerSnapshot? snapshot = null;
         var report = await Run(
             record =>
@@ -294,6 +303,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Continues the group from this node's data. The plan's findings are only logged here.</summary>
     internal async Task<JournalReport> Recover(RecoveryPlan plan, string note)
     {
+        if (await FindForeignEvents().ConfigureAwait(false) is { } foreign)
+            await foreign.Delete(system.Log).ConfigureAwait(false);
         var shard = ShardPlace.Of(group);
         if (shard is not null)
         {
@@ -317,6 +328,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
 
     /// <summary>The way out for a replica that refuses its journal and has nothing to recover; or null.</summary>
     internal Task<EmptyRefusal?> FindEmptyRefusal() => EmptyRefusal.Find(this, system, group, settings);
+
+    private async Task<ForeignEvents?> FindForeignEvents() =>
+        await ForeignEvents.Find(system, group, settings).ConfigureAwait(false) is { } found
+        && DamageOf(found.Snapshot, found.Report.Ledger) is null ? found : null;
 
     private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
     {

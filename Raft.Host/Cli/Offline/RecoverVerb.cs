@@ -122,7 +122,8 @@ internal sealed class RecoverVerb : Verb
         if (LogVerb.Damage(report) is { } damage)
         {
             WriteError(line, Terminal.Alarm(line.InvocationConfiguration.Error, damage));
-            return ExitCode.NotFound;
+            if (!report.HasForeignEvents)
+                return ExitCode.NotFound;
         }
 
         Confirm(line, node, plan, [Show(line, plan.Judge(node.Group, report.Ledger, offline.Node.LoadMark()))]);

@@ -130,7 +130,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         {
             Assert.True(await host[0].Destroy("old"));
             if (runsAgain)                      // as a shard that moves away and back
-                await new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0").Forget();
+                await RecordsOf(host).Forget();
         }
 
         if (runsAgain)
@@ -154,6 +154,44 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
         await using (var host = Host("disk/former.db"))
             await (await new OfflineNode(host.Systems[0], "moved", SettingsOf(host)).FindEmptyRefusal())!.End();
         Assert.Equal((1, 0), (await Read("old", "disk/former.db"), await Read("moved", "disk/former.db")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_replica_is_recovered_from_its_snapshot_if_the_copy_is_from_before_its_deletion(bool isCompacted)
+    {
+        await RunUntilMark("old", "disk/former.db", state: 7, writes: 30);
+        await using (var host = Host("disk/former.db"))
+            await RecordsOf(host).DeleteEvents(isCompacted ? 20 : 0);
+        File.Copy(PathOf("disk/former.db"), PathOf("disk/real.db"));
+        await using (var host = Host("disk/real.db"))
+        {
+            Assert.True(await host[0].Destroy("old"));
+            await RecordsOf(host).Forget();     // as the restore of a shard does
+        }
+
+        await Fill("old", "disk/real.db");
+        await AssertRefused("old", "disk/former.db");
+
+        await Recover("old", "disk/former.db");
+
+        Assert.Equal(1, await Read("old", "disk/former.db"));
+        await AssertRefused("old", "disk/real.db");
+    }
+
+    [Fact]
+    public async Task A_recovery_gives_up_no_event_of_the_own_journal_although_it_does_not_fit()
+    {
+        await Fill("old", "disk/real.db");
+        await using var host = Host("disk/real.db");
+        var (last, _) = await RecordsOf(host).Last();
+        await RecordsOf(host).Write(last + 1, new Actors.Protocol.TermStarted(0));
+
+        await Assert.ThrowsAsync<InvalidDataException>(
+            () => new OfflineNode(host.Systems[0], "old", SettingsOf(host)).Recover([host.MemberOf(0)], "a spec"));
+
+        Assert.Equal(last + 1, (await RecordsOf(host).Last()).Number);
     }
 
     [UnixFact]
@@ -200,12 +238,14 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     {
         await Fill("old", "disk/real.db");
         await using (var host = Host("disk/real.db"))
-            await new PluginRecords(host.Systems[0], SettingsOf(host), "raft-old-h0").DeleteEvents(1);
+            await RecordsOf(host).DeleteEvents(1);
         EmptyFolder();
         Directory.Delete(PathOf("snapshots.db-copies"), recursive: true);
 
         Assert.Contains("outside that folder, move it aside too", await FailureOf("old", "disk/real.db"));
     }
+
+    private static PluginRecords RecordsOf(GroupHosts host) => new(host.Systems[0], SettingsOf(host), "raft-old-h0");
 
     private void EmptyFolder()
     {
