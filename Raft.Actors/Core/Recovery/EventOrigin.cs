@@ -1,4 +1,5 @@
 using Raft.Actors.Consensus;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -10,16 +11,29 @@ namespace Raft.Actors.Driver;
 internal sealed class EventOrigin
 {
     private readonly Ledger _ledger = new();
-    private readonly long _incarnation;
+    private readonly long? _incarnation;
     private bool _isOtherDisk;
     private bool _isForeign;
     private long _count;
 
-    public EventOrigin(LedgerSnapshot snapshot)
+    /// <param name="snapshot">The snapshot. Without one, the events only have to be complete.</param>
+    public EventOrigin(LedgerSnapshot? snapshot)
     {
-        _ledger.Apply(snapshot);
-        _incarnation = snapshot.Bootstrap.Incarnation;
+        if (snapshot is not null)
+            _ledger.Apply(snapshot);
+        _incarnation = snapshot?.Bootstrap.Incarnation;
     }
+
+    /// <summary>
+    /// For an operator: the entries that a stopped replica once had and now lacks, or null. Without a snapshot, only
+    /// its mark shows that the whole log is that of a former replica.
+    /// </summary>
+    public static string? LossOf(HighWaterMark? mark, Ledger ledger) =>
+        mark is { LastLogIndex: > 0 } && mark.Incarnation != ledger.Bootstrap?.Incarnation
+        && ledger.Log.BaseIndex == 0 && !RecoveryEvents.EndsWithRecovery(ledger)
+            ? $"the journal is empty, or that of a former replica: this one had entries up to {mark.LastLogIndex} or "
+                + "further. They may have been acknowledged, so prefer a node or a copy that has them"
+            : JournalLossDetector.LostEntries(mark, ledger);
 
     /// <summary>Takes the next event whose number the snapshot covers.</summary>
     public void AddEarlier(RaftEvent happened)
@@ -35,7 +49,7 @@ internal sealed class EventOrigin
         _count++;
         try
         {
-            if (!_isForeign && happened is not ReplicaDeleted)
+            if (_incarnation is not null && !_isForeign && happened is not ReplicaDeleted)
                 _ledger.Apply(happened);
         }
         catch (InvariantViolation)

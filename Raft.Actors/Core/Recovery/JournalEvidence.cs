@@ -52,6 +52,9 @@ internal sealed record JournalEvidence(JournalStamp Found, long Highest, Journal
     /// <summary>Whether the node has a note but no data, so its events in another journal are outdated.</summary>
     public bool HasLeft => Noted is not null && (LastEvent ?? 0) == 0;
 
+    /// <summary>Whether the node would refuse the journal without its note, as when its own file is short.</summary>
+    public bool NeedsNote => (this with { Noted = null }).IsAnother;
+
     private bool IsShort => LastEvent > Highest;
 
     private bool IsCurrent(JournalStamp noted) => Found.Identity == noted.Identity && !noted.Outdates(Found);

@@ -80,7 +80,8 @@ internal sealed record RecoveryPlan(
         if (isChosen && obstacle is { State: RecoveryState.Removed })
             warnings.Add($"{obstacle.Risk}. It is left alone without --shards {ShardPlace.Of(group)!.Index + 1}");
         var survivor = new Survivor(
-            group, end, before, obstacle ?? new(RecoveryState.Recoverable, "can be recovered"), warnings);
+            group, end, MarkedMembers(mark, ledger) ?? before,
+            obstacle ?? new(RecoveryState.Recoverable, "can be recovered"), warnings);
         if (!isChosen || obstacle is { State: not RecoveryState.Recovered })
             return survivor;
         var next = MembersAfter(ledger);
@@ -109,11 +110,14 @@ internal sealed record RecoveryPlan(
         _ => one.IsRecovered,
     };
 
+    /// <summary>The members in the mark after a loss, or null. The lost entries may have changed the members.</summary>
+    private static ClusterConfiguration? MarkedMembers(HighWaterMark? mark, Ledger ledger) =>
+        EventOrigin.LossOf(mark, ledger) is null ? null : mark!.LastMembers;
+
     private IEnumerable<RecoveryFinding> FindingsOf(string group, Ledger ledger, HighWaterMark? mark)
     {
-        var (lost, isEmpty) = (JournalLossDetector.LostEntries(mark, ledger), ledger.Log.LastIndex == 0);
-        // The lost entries may have added this node to the shard, so the members in the mark count.
-        var marked = lost is null ? null : mark!.LastMembers;
+        var (lost, isEmpty) = (EventOrigin.LossOf(mark, ledger), ledger.Log.LastIndex == 0);
+        var marked = MarkedMembers(mark, ledger);
         var (last, isRecovered) = (marked ?? ledger.Configuration, RecoveryEvents.EndsWithRecovery(ledger));
         if (isEmpty && marked is null)
             yield return new(RecoveryState.Empty, "has no data here");
@@ -133,7 +137,8 @@ internal sealed record RecoveryPlan(
         if (lost is not null)
             yield return new(
                 RecoveryState.Suspect,
-                isEmpty ? $"{lost}. Use --group {group} there" : $"{lost}. If there is none, use --group {group}",
+                isEmpty ? $"{lost}. Use --group {group} on that node"
+                    : $"{lost}. If there is none, use --group {group}",
                 lost);
         if (isRecovered)
             yield return RecoveryFinding.Recovered;

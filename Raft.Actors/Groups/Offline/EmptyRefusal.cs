@@ -7,9 +7,10 @@ namespace Raft.Actors.Offline;
 
 /// <summary>
 /// A stopped replica that refuses its journal, but has nothing to recover: no snapshot, and either no entry in that
-/// journal, or only entries from before its deletion. It would keep the other shards of its host from starting.
+/// journal, or only those of a former replica. It would keep the other shards of its host from starting.
 /// </summary>
-internal sealed class EmptyRefusal(OfflineNode node, JournalGuard guard, PluginRecords records, string id)
+internal sealed class EmptyRefusal(
+    OfflineNode node, JournalGuard guard, PluginRecords records, string id, Func<Task>? setAside)
 {
     /// <summary>Returns null if the replica accepts its journal, or has data.</summary>
     public static async Task<EmptyRefusal?> Find(
@@ -18,18 +19,22 @@ internal sealed class EmptyRefusal(OfflineNode node, JournalGuard guard, PluginR
         var id = RaftNode.NameOnDisk(group, settings.Node);
         if (JournalGuard.Of(system.Settings.Config, settings) is not { } guard || guard.WhyNotOwn(id) is null)
             return null;
-        var isEmpty = guard.HasLeft(id)
-            || await node.Read(_ => { }).ConfigureAwait(false) is { Damage: null, Ledger.Log.LastIndex: 0 };
-        return isEmpty ? new EmptyRefusal(node, guard, new PluginRecords(system, settings, id), id) : null;
+        var report = guard.HasLeft(id) ? null : await node.Read(_ => { }).ConfigureAwait(false);
+        var isForeign = report is null or { HasForeignEvents: true };
+        if (report?.Ledger.Log.LastIndex > 0 || (!isForeign && report!.Damage is not null))
+            return null;
+        return new EmptyRefusal(
+            node, guard, new PluginRecords(system, settings, id), id,
+            isForeign ? () => ForeignEvents.SetAside(system, group, settings) : null);
     }
 
     /// <summary>Lets the replica start with this journal, and without data.</summary>
-    /// <exception cref="InvalidDataException">Its note cannot be written.</exception>
+    /// <exception cref="InvalidDataException">Its events cannot be copied, or its note written.</exception>
     public async Task End()
     {
         // The events go first. After a crash between the two steps, the replica still refuses the journal.
-        if (guard.HasLeft(id))
-            await records.Forget().ConfigureAwait(false);
+        if (setAside is not null)
+            await setAside().ConfigureAwait(false);
         guard.Claim(records.Journal, id, outdatesCopies: true);
         await records.Last().ConfigureAwait(false);     // the plug-in answers after the claim
         node.RequireOwnJournal();

@@ -1,41 +1,24 @@
 using Akka.Actor;
 using Akka.Event;
+using Microsoft.Data.Sqlite;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
+using Raft.Actors.Timing;
 
 namespace Raft.Actors.Offline;
 
 /// <summary>
-/// The events that a refused journal has under the name of a stopped replica, but that do not continue its snapshot. A
-/// recovery gives them up, because the replica would otherwise keep the other shards of its host from starting.
+/// The events that a refused journal has under the name of a stopped replica, but that do not fit its data folder. A
+/// recovery sets them aside, because the replica would otherwise keep the other shards of its host from starting.
 /// </summary>
-internal sealed class ForeignEvents
+/// <param name="Snapshot">The replica's latest snapshot, or null.</param>
+/// <param name="Report">What the replica has without these events.</param>
+internal sealed record ForeignEvents(LedgerSnapshot? Snapshot, JournalReport Report)
 {
-    private readonly PluginRecords _records;
-    private readonly string _reason;
-
-    private ForeignEvents(PluginRecords records, string group, LedgerSnapshot snapshot, long position)
-    {
-        var ledger = new Ledger();
-        ledger.Apply(snapshot);
-        (_records, Snapshot) = (records, snapshot);
-        _reason = $"this journal has events of {group} that do not continue its snapshot, as a copy from before a "
-            + "restore or a move does";
-        var damage = $"{_reason}. If the right journal is gone, raft recover --group {group} deletes them, and "
-            + "continues from the snapshot";
-        Report = new JournalReport(ledger, position, damage) { HasForeignEvents = true };
-    }
-
-    /// <summary>The replica's latest snapshot.</summary>
-    public LedgerSnapshot Snapshot { get; }
-
-    /// <summary>What the replica has without these events.</summary>
-    public JournalReport Report { get; }
-
-    /// <summary>Returns null if the replica accepts its journal, has no snapshot, or can use the events.</summary>
+    /// <summary>Returns null if the replica accepts its journal, or can use the events.</summary>
     public static async Task<ForeignEvents?> Find(ActorSystem system, string group, NodeSettings settings)
     {
         var id = RaftNode.NameOnDisk(group, settings.Node);
@@ -44,13 +27,13 @@ internal sealed class ForeignEvents
         var records = new PluginRecords(system, settings, id);
         try
         {
-            if (await records.Snapshot().ConfigureAwait(false) is not { Snapshot: LedgerSnapshot snapshot } found)
-                return null;
-            var (origin, position) = (new EventOrigin(snapshot), found.Metadata.SequenceNr);
+            var found = await records.Snapshot().ConfigureAwait(false);
+            var (snapshot, position) = (found?.Snapshot as LedgerSnapshot, found?.Metadata.SequenceNr ?? 0);
+            var origin = new EventOrigin(snapshot);
             var highest = await records.Replay(1, position, origin.AddEarlier).ConfigureAwait(false);
             if (highest > position)
                 await records.Replay(position + 1, highest, origin.AddLater).ConfigureAwait(false);
-            return origin.IsForeign(highest - position) ? new ForeignEvents(records, group, snapshot, position) : null;
+            return origin.IsForeign(highest - position) ? new(snapshot, ReportOf(group, snapshot, position)) : null;
         }
         catch (IOException)
         {
@@ -58,10 +41,40 @@ internal sealed class ForeignEvents
         }
     }
 
-    /// <summary>Deletes the events. The replica refuses the journal until a recovery has claimed it.</summary>
-    public Task Delete(ILoggingAdapter log)
+    /// <summary>
+    /// Copies a replica, and then deletes its events. It refuses the journal until a recovery has claimed that.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The copy has failed, and nothing is deleted.</exception>
+    public static async Task SetAside(ActorSystem system, string group, NodeSettings settings)
     {
-        log.Warning("The recovery continues from the snapshot alone: {0}", _reason);
-        return _records.Forget();
+        var (all, id) = (system.Settings.Config, RaftNode.NameOnDisk(group, settings.Node));
+        var (folder, records) = (StoredNodes.Of(all, settings)!, new PluginRecords(system, settings, id));
+        if (await records.Last().ConfigureAwait(false) is (0, _))
+            return;
+        try
+        {
+            ReplicaCopy.CheckSpace(folder, id);
+            var name = ReplicaCopy.NameOf(group, SystemTime.Of(system).GetUtcNow());
+            system.Log.Warning(
+                "The events of group {0} in this journal are set aside in {1}. Delete that when you no longer need it",
+                group, ReplicaCopy.Make(folder, id, all.GetConfig(settings.JournalPluginId), name));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
+        {
+            throw new InvalidDataException($"nothing was changed, because the events cannot be set aside: {e.Message}");
+        }
+
+        await records.Forget().ConfigureAwait(false);
+    }
+
+    private static JournalReport ReportOf(string group, LedgerSnapshot? snapshot, long position)
+    {
+        var ledger = new Ledger();
+        if (snapshot is not null)
+            ledger.Apply(snapshot);
+        var damage = $"the events of {group} in this journal do not fit the data folder, as after a restore, a move or "
+            + "a recovery. If the right journal is gone, and no majority has its journals, raft recover --group "
+            + $"{group} sets them aside, and continues without them";
+        return new JournalReport(ledger, position, damage) { HasForeignEvents = true };
     }
 }

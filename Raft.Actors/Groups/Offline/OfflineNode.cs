@@ -49,7 +49,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     {
         if (await FindForeignEvents().ConfigureAwait(false) is { } foreign)
         {
-            each(new JournalRecord(0, foreign.Snapshot));
+            if (foreign.Snapshot is not null)
+                each(new JournalRecord(0, foreign.Snapshot));
             return foreign.Report;
         }
 
@@ -303,8 +304,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Continues the group from this node's data. The plan's findings are only logged here.</summary>
     internal async Task<JournalReport> Recover(RecoveryPlan plan, string note)
     {
-        if (await FindForeignEvents().ConfigureAwait(false) is { } foreign)
-            await foreign.Delete(system.Log).ConfigureAwait(false);
+        if (await FindForeignEvents().ConfigureAwait(false) is not null)
+            await ForeignEvents.SetAside(system, group, settings).ConfigureAwait(false);
         var shard = ShardPlace.Of(group);
         if (shard is not null)
         {
@@ -331,7 +332,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
 
     private async Task<ForeignEvents?> FindForeignEvents() =>
         await ForeignEvents.Find(system, group, settings).ConfigureAwait(false) is { } found
-        && DamageOf(found.Snapshot, found.Report.Ledger) is null ? found : null;
+        && (found.Snapshot is null || DamageOf(found.Snapshot, found.Report.Ledger) is null) ? found : null;
 
     private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
     {

@@ -142,19 +142,29 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
             return;
         // A higher generation alone would also make the file acceptable to the nodes that have outdated it.
         var stamp = journal.Stamp;
+        List<string> needNote = [];
         if (stamp.Identity == 0 || (outdatesCopies && _notes.Ids.Any(one => _notes.Read(one)?.Outdates(stamp) == true)))
         {
             // The other nodes that would accept this file now must still do so with its new identity.
-            foreach (var other in _notes.Ids.Where(
-                one => EvidenceOf(one) is { IsAnother: false } and ({ LastEvent: not null } or { Highest: > 0 })))
-                _notes.Delete(other);
+            foreach (var other in _notes.Ids.ToList())
+            {
+                var evidence = EvidenceOf(other);
+                if (evidence is not ({ IsAnother: false } and ({ LastEvent: not null } or { Highest: > 0 })))
+                    continue;
+                if (evidence.NeedsNote)
+                    needNote.Add(other);
+                else
+                    _notes.Delete(other);
+            }
+
             journal.CreateIdentity();
         }
 
         // The former journal may be a longer copy of this one. Its events must never meet the snapshots that follow.
         if (outdatesCopies)
             journal.SetGeneration(_notes.NextGeneration(journal.Stamp.Generation));
-        _notes.Write(id, journal.Stamp);
+        foreach (var one in needNote.Append(id))
+            _notes.Write(one, journal.Stamp);
     }
 
     /// <summary>A new node would create the file for all. Only with other paths can each have its own.</summary>

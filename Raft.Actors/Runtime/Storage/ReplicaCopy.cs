@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Configuration;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Driver;
@@ -11,6 +12,10 @@ namespace Raft.Actors.Storage;
 internal static class ReplicaCopy
 {
     private const long SpareBytes = 16 << 20;
+
+    /// <summary>The name of a group's copy that is made at this time.</summary>
+    public static string NameOf(string group, DateTimeOffset time) =>
+        $"{group}-{time.ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture)}";
 
     /// <summary>Makes the copy durable. It gets its name only when it is whole.</summary>
     /// <param name="source">The files of the replica's plug-ins.</param>

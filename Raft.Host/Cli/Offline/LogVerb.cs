@@ -190,8 +190,8 @@ internal sealed class LogVerb : ClientVerb
             output.WriteLine($"history {sum.History}");
         else if (!WantsJson(line) && report.Ledger.Bootstrap is { StartIndex: > 0 and var restored })
             output.WriteLine($"history not named yet: restored from a backup up to {restored}");
-        if (report is { Damage: null, Ledger.Bootstrap: not null }
-            && JournalLossDetector.LostEntries(offline.Node.LoadMark(), report.Ledger) is { } lost)
+        if (report is { Damage: null, Ledger.Bootstrap: not null } or { HasForeignEvents: true }
+            && EventOrigin.LossOf(offline.Node.LoadMark(), report.Ledger) is { } lost)
             WriteError(line, lost);
         if (sum.DivergedAt is not null)
             WriteError(line, $"the state of {name} differs from the majority at index {sum.DivergedAt}");

@@ -145,7 +145,7 @@ internal sealed class RecoverVerb : Verb
     private async Task<int> BeginEmpty(ParseResult line, StoppedNode node, EmptyRefusal refusal)
     {
         WriteError(line, $"{node.Name} refuses its journal, and has no data of {node.Group} to recover. If you "
-            + "continue, it gives up its former journal and any entries from before a deletion, and starts empty");
+            + "continue, it gives up its former journal, sets aside any entries of a former replica, and starts empty");
         if (!line.GetValue(_yes) && OfflineOptions.Ask(line, $"Type {node.Name} to continue") != node.Name)
             throw new UsageException($"nothing was changed: type {node.Name}, or use --yes");
         await refusal.End();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Consensus;
@@ -147,9 +146,9 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
         if (!folder.List(shard.Name).Exists(
             one => one.Kind == StoredKind.Unreadable || (one.Id == _id && one.Kind == StoredKind.Data)))
             return "";
-        var time = shard.Time.GetUtcNow().ToString("yyyyMMdd'T'HHmmssfff'Z'", CultureInfo.InvariantCulture);
         var copy = ReplicaCopy.Make(
-            folder, _id, _system.Settings.Config.GetConfig(shard.Settings.JournalPluginId), $"{shard.Name}-{time}");
+            folder, _id, _system.Settings.Config.GetConfig(shard.Settings.JournalPluginId),
+            ReplicaCopy.NameOf(shard.Name, shard.Time.GetUtcNow()));
         _system.Log.Warning(
             "The former data of shard {0} is in {1}. Delete it when you no longer need it", shard.Name, copy);
         return copy;

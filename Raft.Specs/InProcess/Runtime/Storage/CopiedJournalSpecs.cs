@@ -161,16 +161,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     [InlineData(true)]
     public async Task A_replica_is_recovered_from_its_snapshot_if_the_copy_is_from_before_its_deletion(bool isCompacted)
     {
-        await RunUntilMark("old", "disk/former.db", state: 7, writes: 30);
-        await using (var host = Host("disk/former.db"))
-            await RecordsOf(host).DeleteEvents(isCompacted ? 20 : 0);
-        File.Copy(PathOf("disk/former.db"), PathOf("disk/real.db"));
-        await using (var host = Host("disk/real.db"))
-        {
-            Assert.True(await host[0].Destroy("old"));
-            await RecordsOf(host).Forget();     // as the restore of a shard does
-        }
-
+        await CopyAndDelete(isCompacted);
         await Fill("old", "disk/real.db");
         await AssertRefused("old", "disk/former.db");
 
@@ -178,6 +169,35 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
 
         Assert.Equal(1, await Read("old", "disk/former.db"));
         await AssertRefused("old", "disk/real.db");
+        AssertSetAside();
+    }
+
+    [Fact]
+    public async Task A_replica_without_a_snapshot_starts_empty_with_a_compacted_copy_from_before_its_deletion()
+    {
+        await CopyAndDelete(isCompacted: true);
+        await RunUntilMark("old", "disk/real.db");
+
+        await using (var host = Host("disk/former.db"))
+            await (await new OfflineNode(host.Systems[0], "old", SettingsOf(host)).FindEmptyRefusal())!.End();
+
+        Assert.Equal(0, await Read("old", "disk/former.db"));
+        AssertSetAside();
+    }
+
+    [Fact]
+    public async Task The_recovery_of_one_replica_leaves_the_short_journal_of_another_one_to_its_voters()
+    {
+        await RunUntilMark("short", "disk/former.db");
+        await MoveAndWrite();
+        await RunUntilMark("short", "disk/real.db", state: 2);
+        await Recover("old", "disk/real.db");
+        await Overwrite("disk/real.db", with: "disk/former.db");
+        await AssertRefused("old", "disk/real.db");
+
+        await Recover("old", "disk/real.db");
+
+        Assert.Equal(1, await Read("short", "disk/real.db", Consent));
     }
 
     [Fact]
@@ -246,6 +266,25 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     }
 
     private static PluginRecords RecordsOf(GroupHosts host) => new(host.Systems[0], SettingsOf(host), "raft-old-h0");
+
+    /// <summary>Leaves a replica with the state 7 in former.db, and deletes it from the copy real.db.</summary>
+    private async Task CopyAndDelete(bool isCompacted)
+    {
+        await RunUntilMark("old", "disk/former.db", state: 7, writes: 30);
+        await using (var host = Host("disk/former.db"))
+            await RecordsOf(host).DeleteEvents(isCompacted ? 20 : 0);
+        File.Copy(PathOf("disk/former.db"), PathOf("disk/real.db"));
+        await using var next = Host("disk/real.db");
+        Assert.True(await next[0].Destroy("old"));
+        await RecordsOf(next).Forget();         // as the restore or the move of a shard does
+    }
+
+    private void AssertSetAside()
+    {
+        var copy = Path.Combine(Assert.Single(Directory.GetDirectories(PathOf("disk/set-aside"))), "former.db");
+        using var events = RecordTable.OfEvents(copy, Akka.Configuration.Config.Empty).Open();
+        Assert.True(events!.HighestNumberOf("raft-old-h0") > 30);
+    }
 
     private void EmptyFolder()
     {

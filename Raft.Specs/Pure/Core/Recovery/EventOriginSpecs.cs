@@ -37,6 +37,18 @@ public sealed class EventOriginSpecs
         Assert.True(IsForeign([], [EntryAfter(5)], expected: 2));
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(9, true)]
+    public void Without_a_snapshot_only_a_compacted_journal_is_foreign(long highest, bool isForeign)
+    {
+        var origin = new EventOrigin(null);
+        origin.AddLater(Former);
+        origin.AddLater(EntryAfter(0));
+
+        Assert.Equal(isForeign, origin.IsForeign(highest));
+    }
+
     private static EntriesAppended EntryAfter(long index) =>
         new(index, [new() { Index = index + 1, Term = 3, Kind = EntryKind.Command, ClockMs = 1 }]);
 

@@ -71,6 +71,21 @@ public sealed class RecoveryPlanSpecs
         Assert.Equal(hasEntry, stuck.Finding.Text.Contains("If there is none", StringComparison.Ordinal));
         Assert.False(plan.IsDone(stuck, [stuck], wasPicked: false));
         Assert.Equal("keeps its majority", intact.Finding.Text);
+        Assert.Equal(3, stuck.Before.Voters.Count);
+        Assert.Contains(Me, stuck.Before.Voters);
+    }
+
+    [Fact]
+    public void The_log_of_a_former_replica_is_recovered_only_by_its_own_name_and_with_a_warning()
+    {
+        var (mark, ledger) = (new HighWaterMark(Disk + 1, 0, 1, 7, null, 7, LastLogIndex: 5), Data(Members));
+
+        Assert.Null(Judge(OfSet, ledger, mark).Next);
+        Assert.Matches("former replica.* up to 5", Assert.Single(Judge(OfGroup, ledger, mark).Warnings));
+
+        foreach (var happened in RecoveryEvents.Of(ledger, Me, OfSet.MembersAfter(ledger), "", OfSet.Now))
+            ledger.Apply(happened);
+        Assert.True(Judge(OfSet, ledger, mark).IsRecovered);
     }
 
     [Fact]
