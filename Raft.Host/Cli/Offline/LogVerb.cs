@@ -193,6 +193,9 @@ internal sealed class LogVerb : ClientVerb
         if (report is { Damage: null, Ledger.Bootstrap: not null } or { HasForeignEvents: true }
             && EventOrigin.LossOf(offline.Node.LoadMark(), report.Ledger) is { } lost)
             WriteError(line, lost);
+        // No entry shows this term, and the node's own one would rank the log too high.
+        if (log.LastIndex > 0 && log.LastIndex == log.BaseIndex && log.LastTerm != sum.Term)
+            WriteError(line, $"the last entry is in the snapshot, and has term {log.LastTerm}. Compare logs by that");
         if (sum.DivergedAt is not null)
             WriteError(line, $"the state of {name} differs from the majority at index {sum.DivergedAt}");
         if (WantsJson(line))

@@ -126,7 +126,8 @@ internal sealed class RecoverVerb : Verb
                 return ExitCode.NotFound;
         }
 
-        Confirm(line, node, plan, [Show(line, plan.Judge(node.Group, report.Ledger, offline.Node.LoadMark()))]);
+        var survivor = Show(line, plan.Judge(node.Group, report.Ledger, offline.Node.LoadMark()));
+        Confirm(line, node, plan, [survivor]);
         var next = plan.MembersAfter(report.Ledger);
         var done = (await offline.Node.Recover(plan, NoteOf(line))).Ledger;
         var json = new JsonObject
@@ -135,9 +136,12 @@ internal sealed class RecoverVerb : Verb
             ["term"] = done.Term,
             ["lastIndex"] = done.Log.LastIndex,
             ["members"] = new JsonArray([.. next.Members.Select(one => JsonValue.Create(one.Node.Value))]),
+            ["lastWrite"] = new JsonObject { ["term"] = survivor.End.Term, ["index"] = survivor.End.Index },
         };
         Print(line, json, $"{node.Name} is the first node of the new cluster: term {done.Term}, "
             + $"log up to {done.Log.LastIndex}. Start it.");
+        WriteError(line, $"to compare this copy with another one, use its last write: term {survivor.End.Term}, "
+            + $"index {survivor.End.Index}");
         PrintNextSteps(line, node, next);
         return ExitCode.Done;
     }

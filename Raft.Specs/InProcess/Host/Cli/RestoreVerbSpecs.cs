@@ -48,6 +48,24 @@ public sealed class RestoreVerbSpecs : IDisposable
     }
 
     [Fact]
+    public async Task The_log_and_a_recovery_name_the_term_of_the_last_write_apart_from_that_of_the_node()
+    {
+        using var backup = Backup.Open(File.OpenRead(OfStore));
+        var last = backup.Snapshot.Snapshot;
+        await Store(OfStore);
+        string[] node = ["--data", Data, "--config", Path.Combine(_folder, "a.conf")];
+
+        var log = await CliRun.Run(["log", .. node]);
+        var recovery = await CliRun.Run(["recover", "--yes", "--json", .. node]);
+
+        var result = JsonNode.Parse(recovery.Output)!;
+        Assert.Contains($"is in the snapshot, and has term {last.Term}.", log.Error, StringComparison.Ordinal);
+        Assert.Contains($"last write: term {last.Term}, index {last.Index}", recovery.Error, StringComparison.Ordinal);
+        Assert.Equal($$"""{"term":{{last.Term}},"index":{{last.Index}}}""", result["lastWrite"]!.ToJsonString());
+        Assert.True((long)result["term"]! > last.Term);
+    }
+
+    [Fact]
     public async Task A_clock_before_the_backups_own_restore_is_refused_also_by_a_recovery()
     {
         var file = Path.Combine(_folder, "ahead.raft");

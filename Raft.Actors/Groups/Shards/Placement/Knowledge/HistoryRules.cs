@@ -63,10 +63,10 @@ internal static class HistoryRules
         if (WhoMayHaveIt(set, shard) is { } unknown)
             return unknown;
         if (Candidates(shard).Where(host => host != restored).ToList() is [var rival, ..])
-            return $"{rival} has restored or recovered it too, and the two may have different writes. Compare what "
-                + "those commands have printed, and keep the copy with the higher term, or else the higher index. Of "
-                + "two from one backup, keep either. Set the other aside: raft remove HOST --group "
-                + set.NameOf(shard);
+            return $"{rival} has restored or recovered it too, and the two may have different writes. Compare the "
+                + "rows that raft recover has printed before it asked, and keep the copy with the higher term, or else "
+                + "the higher index. Of two from one backup, keep either. Set the other aside: raft remove HOST "
+                + $"--group {set.NameOf(shard)}";
         if (OtherMajority(set, shard, restored) is [_, ..] majority)
             return $"{string.Join(", ", majority)} are a majority of its earlier history, which goes on";
         var needed = Quorum.Majority(set.Settings.Replicas);
