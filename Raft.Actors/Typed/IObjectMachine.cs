@@ -6,9 +6,6 @@ internal interface IObjectMachine : IStateMachine
     /// <summary>Writes and reads the types. It is thread-safe.</summary>
     TypedBytes Bytes { get; }
 
-    /// <summary>The captured state.</summary>
-    object State { get; }
-
     /// <summary>Whether it reports the size of its state.</summary>
     bool HasSize { get; }
 
@@ -18,4 +15,11 @@ internal interface IObjectMachine : IStateMachine
 
     /// <summary>Reads an applied command and its answer; null for what it cannot read. It is thread-safe.</summary>
     (object? Command, object? Answer) Read(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> answer);
+}
+
+/// <summary>Such a state machine whose whole state is an object in memory.</summary>
+internal interface IMemoryMachine : IObjectMachine
+{
+    /// <summary>The captured state.</summary>
+    object State { get; }
 }

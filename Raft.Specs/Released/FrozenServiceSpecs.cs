@@ -48,7 +48,7 @@ public sealed class FrozenServiceSpecs
             await Wait.For("the fill is complete", () => client.Versions(), versions => versions.Fills == 0);
 
             Assert.Equal([new(5, 7, 20), new(10, 19, 10), new(50, 7, 2)], await client.Read(new FrozenTables.All()));
-            var pending = Raft.AspNetCore.GroupSite.CoreOf(group)!.Last.PendingWork;
+            var pending = Raft.AspNetCore.GroupSite.CoreOf(group)!.Applied.PendingWork;
             Assert.Equal((1, 2), (pending.TimerCount, pending.Effects.Count));
         });
     }

@@ -24,7 +24,7 @@ public static class RaftCatalog
         {
             using (part)
             {
-                if (part.Inspect(release.Engine).Mismatch is { } why)
+                if (release.Engine.Inspect(part.OpenState()).Mismatch is { } why)
                     throw new RaftCatalogException($"This release would misread {part.Group ?? "the tables"}. {why}");
             }
         }

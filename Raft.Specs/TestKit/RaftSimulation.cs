@@ -41,7 +41,7 @@ public static class RaftSimulation
         int firstSeed = 1)
         where TState : notnull =>
         Run(
-            machine, command, query, tested => invariant?.Invoke((TState)((IObjectMachine)tested).State),
+            machine, command, query, tested => invariant?.Invoke((TState)((IMemoryMachine)tested).State),
             (seeds, firstSeed));
 
     /// <summary>
@@ -80,7 +80,7 @@ public static class RaftSimulation
         Func<RaftMachine> machine, Func<Random, IAnyRaftCommand> command, Func<Random, IRaftRequest>? query,
         Action<IStateMachine> invariant, (int Count, int First) seeds)
     {
-        var (handlers, tick) = (machine().Core.Handlers, new MachineEntry(EntryCause.Tick).Write());
+        var (handlers, tick) = (machine().Handlers, new MachineEntry(EntryCause.Tick).Write());
         Run(
             new TestedMachine(
                 machine,

@@ -17,8 +17,8 @@ internal static class CommandText
     /// <summary>The text of the payload of an entry.</summary>
     public static string Of(ReadOnlyMemory<byte> payload, string group, bool isWhole = false)
     {
-        var entry = MachineEntry.Read(ConvertedEntry.Read(TableMessages.CauseOf(payload)).Payload);
-        var command = TableMessages.IsResult(payload) && TypedBytes.NameIn(entry.Command) is { } name
+        var entry = MachineEntry.Read(ConvertedEntry.Read(ResultFrame.CauseOf(payload)).Payload);
+        var command = ResultFrame.IsResult(payload) && TypedBytes.NameIn(entry.Command) is { } name
             ? $"{name} (a result of {payload.Length} bytes)"
             : Of(entry.Command, isWhole);
         var (effect, result) = (entry.Effect.In(group), entry.Command.IsEmpty ? "" : $": {command}");

@@ -14,7 +14,7 @@ internal static class ActivityApi
         if (await GroupSite.Reader.Timeout(context) is null)
             return;
         var leader = await GroupPolls.Of(site.Group).Leader.Latest(context.RequestAborted);
-        var work = site.Machine?.Last.PendingWork;
+        var work = site.Machine?.Applied.PendingWork;
         await ContentsApi.Send(context, new JsonObject
         {
             ["timers"] = work?.TimerCount,

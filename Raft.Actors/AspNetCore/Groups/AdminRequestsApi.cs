@@ -56,7 +56,7 @@ internal static class AdminRequestsApi
         if (await ContentsApi.Begin(site, context, "machine") is not { } asked)
             return null;
         if (site.Machine is { } machine)
-            return (asked, machine.Last.PendingWork);
+            return (asked, machine.Applied.PendingWork);
         await Problems.NoAnswer(context, "This node has no state now.");
         return null;
     }

@@ -26,7 +26,9 @@ internal sealed class ContentsApi
     public IEnumerable<(string Method, string Path, Func<GroupSite, HttpContext, Task> Serve)> Routes =>
     [
         ("GET", "/v1/state", (site, context) => OfMachine(site, context, "path", (machine, asked) =>
-            new StatePages(machine).At(RequestReader.Target(context)["path"] ?? "", asked.From, asked.Count))),
+            machine is MachineCore core
+                ? new StatePages(core).At(RequestReader.Target(context)["path"] ?? "", asked.From, asked.Count)
+                : new([], null, 0) { Note = "The rows are in tables, which raft tables lists." })),
         ("GET", "/v1/timers", (site, context) => OfMachine(site, context, "", (machine, asked) =>
             PendingWorkLists.Timers(machine, site.Group.Link.ClockMs, asked))),
         ("GET", "/v1/commands", Commands),
@@ -132,7 +134,7 @@ internal sealed class ContentsApi
     }
 
     private async Task OfMachine(
-        GroupSite site, HttpContext context, string other, Func<MachineCore, ListRequest, ListPart?> read)
+        GroupSite site, HttpContext context, string other, Func<HandlerHost, ListRequest, ListPart?> read)
     {
         if (await Begin(site, context, "machine", other) is { } asked)
             await InBackground(context, asked, () => read(PendingWorkLists.MachineOf(site), asked));

@@ -15,7 +15,7 @@ internal static class EffectList
             ? await Failing(site.Group, asked.From, asked.Count, asked.Timeout, cancel)
                 ?? throw new IOException("no leader reports the failing effects now")
             : default;
-        var (all, ids) = (PendingWorkLists.MachineOf(site).Last.PendingWork.Effects, failing.Ids?.ToHashSet());
+        var (all, ids) = (PendingWorkLists.MachineOf(site).Applied.PendingWork.Effects, failing.Ids?.ToHashSet());
         var shown = (ids is null
             ? all.Skip((int)Math.Min(asked.From, all.Count)).Take(asked.Count)
             : all.Where(effect => ids.Contains(effect.Id)).Take(ids.Count)).ToList();
@@ -41,7 +41,7 @@ internal static class EffectList
         RaftGroup group, long from, int count, TimeSpan timeout, CancellationToken cancel) =>
         // A leader that has had no effects does not answer the query.
         GroupSite.CoreOf(group) is not { } machine ? null
-        : machine.Last.PendingWork.Effects.IsEmpty ? (0, [])
+        : machine.Applied.PendingWork.Effects.IsEmpty ? (0, [])
         : EffectAttempts.ReadFailing(
             await AskLeader(group, EffectAttempts.QueryForFailing(from, count), timeout, cancel));
 

@@ -39,7 +39,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
         .Union(group.Own.Location is { IsElsewhere: true, Entry.History: not 0 } ? [] : [Self]);
 
     /// <summary>The <c>RaftMachine</c> of this process's node; null for other kinds, and without a state.</summary>
-    public MachineCore? Machine => CoreOf(group);
+    public HandlerHost? Machine => CoreOf(group);
 
     // Behind a load balancer, no earlier request can have made sure that this node is up to date.
     public override ReadConsistency BackupConsistency => ReadConsistency.Linearizable;
@@ -57,7 +57,7 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     }
 
     /// <summary>See <see cref="Machine"/>.</summary>
-    public static MachineCore? CoreOf(RaftGroup group) => (MachineOf(group) as RaftMachine)?.Versions.Current.Core;
+    public static HandlerHost? CoreOf(RaftGroup group) => (MachineOf(group) as RaftMachine)?.Runner.Active;
 
     /// <summary>What the page can show of a group: see <see cref="DashboardBody.Kind"/>.</summary>
     public static string KindOf(RaftGroup group) =>

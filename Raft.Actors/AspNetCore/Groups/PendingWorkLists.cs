@@ -11,13 +11,13 @@ namespace Raft.AspNetCore;
 internal static class PendingWorkLists
 {
     /// <exception cref="IOException">The node has stopped.</exception>
-    public static MachineCore MachineOf(GroupSite site) =>
+    public static HandlerHost MachineOf(GroupSite site) =>
         site.Machine ?? throw new IOException("this node has no state now");
 
     /// <summary>The timers of the cluster's clock, and then those for a UTC time; the earliest first.</summary>
-    public static ListPart Timers(MachineCore machine, long clockMs, ListRequest asked)
+    public static ListPart Timers(HandlerHost machine, long clockMs, ListRequest asked)
     {
-        var work = machine.Last.PendingWork;
+        var work = machine.Applied.PendingWork;
         var all = work.Timers.Concat(work.UtcTimers);
         return ListPart.Of(all, work.TimerCount, asked.From, asked.Count, timer => new JsonObject
         {
@@ -66,7 +66,7 @@ internal static class PendingWorkLists
     {
         // A leader with version 0.4.0 would report success for any id.
         if (IdOf(name) is not { } id || id.In(site.Group.Name) != name
-            || site.Machine?.Last.PendingWork.Has(id) != true)
+            || site.Machine?.Applied.PendingWork.Has(id) != true)
             return (EffectRequestOutcome.NoEffect, new CommandAnswer.Refused($"there is no effect '{name}'"));
         var entry = new MachineEntry(cause, Timer: user, Effect: id);
         var answer = await site.Group.Client.Execute(entry.Write(), timeout, cancel);

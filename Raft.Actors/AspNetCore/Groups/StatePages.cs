@@ -16,7 +16,7 @@ internal sealed class StatePages(MachineCore machine)
     private const int ValueBytes = 500, PreviewLength = 240, LeafBytes = 64 << 10;
 
     private readonly JsonFormat _format = machine.Handlers.Bytes.Format!;
-    private readonly Part _state = new("", machine.Last.State, machine.Handlers.State);
+    private readonly Part _state = new("", machine.Last.State, machine.StateType);
 
     /// <summary>The items below a JSON Pointer (RFC 6901), or null if there is no such value.</summary>
     public ListPart? At(string pointer, long from, int count)

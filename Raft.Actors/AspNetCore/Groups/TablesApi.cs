@@ -69,7 +69,7 @@ internal static class TablesApi
     }
 
     /// <summary>Returns null after an answer with the error.</summary>
-    private static async Task<(ListRequest Asked, ITables Tables)?> Begin(
+    private static async Task<(ListRequest Asked, TableEngine Tables)?> Begin(
         GroupSite site, HttpContext context, params string[] parameters)
     {
         if (await ContentsApi.Begin(site, context, "machine", parameters) is not { } asked)

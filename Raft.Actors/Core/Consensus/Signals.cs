@@ -29,8 +29,8 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>The shares of its memory that the sender has exceeded.</summary>
     public Memory.Shortage Shortage { get; init; }
 
-    /// <summary>See <see cref="PeerEnvelope.StoredVersion"/>.</summary>
-    public int StoredVersion { get; init; }
+    /// <summary>See <see cref="PeerEnvelope.MachineReport"/>.</summary>
+    public int MachineReport { get; init; }
 
     /// <summary>See <see cref="PeerEnvelope.HasApplied"/>.</summary>
     public long? HasApplied { get; init; }
@@ -59,7 +59,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             UtcMs = envelope.UtcMs,
             History = envelope.History,
             Shortage = envelope.Shortage,
-            StoredVersion = envelope.StoredVersion,
+            MachineReport = envelope.MachineReport,
             Classes = envelope.Classes,
             HasApplied = envelope.HasApplied,
             Failure = envelope.Failure,

@@ -32,8 +32,8 @@ internal interface INodeState
     /// <summary>The versions of the state machine, or null if it cannot have several.</summary>
     Succession? Succession { get; }
 
-    /// <summary>The duties for a state machine with tables, or null.</summary>
-    TableWatch? Tables { get; }
+    /// <summary>The duties for a state machine that writes results, or null.</summary>
+    IResultDuties? Results { get; }
 
     /// <summary>Keeps other histories out.</summary>
     PeerGate Gate { get; }
@@ -63,7 +63,7 @@ internal interface INodeState
         Role is Leader leader && HasState && Ledger.Log.TermAt(Applier.AppliedIndex) == Ledger.Term ? leader : null;
 
     /// <summary>The <see cref="ActingLeader"/> if its release may run timers and effects; otherwise null.</summary>
-    Leader? WorkingLeader => Abilities.Tables is null or { Fit: Machines.TableFit.Fits } ? ActingLeader : null;
+    Leader? WorkingLeader => Results?.MayWork != false ? ActingLeader : null;
 
     /// <summary>The commands that this node has committed and answered since its start, and their time.</summary>
     (long Count, TimeSpan Time) Commands { get; }

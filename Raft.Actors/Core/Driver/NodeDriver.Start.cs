@@ -48,7 +48,7 @@ internal sealed partial class NodeDriver
         _mark.Place = journal with
         {
             Consent = Settings.AcceptsLostEntries ? null : journal.Consent,
-            AwaitsBound = journal.AwaitsBound || Abilities.Tables is not null,
+            AwaitsBound = journal.AwaitsBound || Abilities.WritesResults,
         };
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
@@ -136,7 +136,7 @@ internal sealed partial class NodeDriver
             Rehearse = Abilities.Rehearsal is { } own
                 ? new BatchRehearsal(this, this, own, _observer, _random).Run
                 : null,
-            IsCompatible = member => Tables?.IsCompatible(member) != false,
+            IsCompatible = member => Results?.IsCompatible(member) != false,
             HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
             WantedLibraryLevel = Abilities.PendingWork is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,

@@ -63,8 +63,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
         if (Abilities.Succession is { } versions)
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
-        Abilities.Tables?.Node = settings.Node;
-        Tables = Abilities.Tables is { } tables ? new TableWatch(this, tables, images, _observer, Receive) : null;
+        Results = (Abilities.Rehearsal as IResultWriter)?.DutiesOn(this, images, _observer, Receive);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
         (_disk, _timer) = (new SlowDisk(this, effects), new NodeTimer(this, effects));
@@ -90,7 +89,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     public Succession? Succession { get; }
 
-    public TableWatch? Tables { get; }
+    public IResultDuties? Results { get; }
 
     public IEnumerable<Symptom> SnapshotSymptoms => _snapshots.Symptoms;
 
@@ -335,7 +334,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
                 _inputs.Add(NodeInput.Of(call, caller));
         }
 
-        if ((Tables?.TurnEnded() ?? _pool.HandOver() ?? _clocks.HandOver() ?? _disk.HandOver()) is { } transfer)
+        if ((Results?.TurnEnded() ?? _pool.HandOver() ?? _clocks.HandOver() ?? _disk.HandOver()) is { } transfer)
             _inputs.Add(NodeInput.Of(transfer));
         if (Succession?.TurnEnded() is { } resumed)
             _inputs.Add(NodeInput.Of(resumed));

@@ -43,7 +43,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     private Replica Replica => node.Role.Replica;
 
-    private bool IsReluctant => Replica.IsLeaving || SlowDisk.IsSlow(effects.WriteDelay) || node.Tables?.Report == 0;
+    private bool IsReluctant => Replica.IsLeaving || SlowDisk.IsSlow(effects.WriteDelay)
+        || node.Results?.IsCompatible(node.Settings.Node) == false;
 
     /// <summary>
     /// How long a silent stranger keeps the alarm on: long enough for it to reconnect after a broken connection.
@@ -62,11 +63,11 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             LibraryLevel = node.Settings.LibraryLevel,
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
-            StoredVersion = node.Succession?.StoredVersion ?? node.Tables?.Report ?? 0,
+            MachineReport = node.Succession?.StoredVersion ?? node.Results?.Report ?? 0,
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0)
-                | (node.Tables?.Shortage ?? 0),
+                | (node.Results?.Shortage ?? 0),
         };
 
     /// <summary>
@@ -110,7 +111,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             node.Memory.Heard(received.From, received.Shortage);
             node.WallClock.Heard(received);
             node.Succession?.Heard(received);
-            node.Tables?.Heard(received);
+            node.Results?.Heard(received);
             pool.Heard(received);
             return true;
         }

@@ -43,7 +43,7 @@ internal sealed class ServingCheck(INodeState node)
             | If(node.Role.IsCutOff(now), Blockers.CutOff)
             | If(isBehind, Blockers.Behind)
             | If(!replica.HasReplayed, Blockers.NotReplayed)
-            | (node.Tables?.Blockers ?? Blockers.None)
+            | (node.Results?.Blockers ?? Blockers.None)
             | If(replica.IsJoining, Blockers.Incomplete))
         {
             Veto = replica.Founding.Objection,

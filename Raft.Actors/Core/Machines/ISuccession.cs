@@ -104,7 +104,7 @@ public sealed record RaftVersions(
     /// <summary>For tables: the number of fills that are running. Otherwise null.</summary>
     internal int? Fills { get; init; }
 
-    /// <summary>For tables: the <see cref="ITables.StepsHash"/> of the leader.</summary>
+    /// <summary>For tables: a hash of the drops, fills and indexes of the leader's release.</summary>
     internal long StepsHash { get; init; }
 
     /// <summary>The state of the upgrade, and the next step.</summary>

@@ -32,8 +32,14 @@ internal sealed record MachineAbilities
     /// <summary>Its versions, or null.</summary>
     public ISuccession? Succession { get; init; }
 
-    /// <summary>Its tables, or null.</summary>
-    public ITables? Tables { get; init; }
+    /// <inheritdoc cref="IRehearsal.WritesResults"/>
+    public bool WritesResults => Rehearsal is { WritesResults: true };
+
+    /// <summary>
+    /// Replaces <see cref="IStateMachine.QueryInBackground"/>, or null. Its function takes the view only when it runs,
+    /// and also returns the position of the last command in that view.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, Func<(ReadOnlyMemory<byte> Result, long Position)>?>? QueryLater { get; init; }
 
     /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
     public bool StopsWhenOutnumbered { get; init; }
@@ -60,6 +66,9 @@ internal sealed record MachineAbilities
 
     /// <summary>Returns the unused space of the files. It is called like <see cref="Scrub"/>.</summary>
     public Action? Shrink { get; init; }
+
+    /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
+    public Action? EmptyLog { get; init; }
 
     /// <summary>The position of the last change if the image lacks it, or 0. The snapshot keeps it.</summary>
     public Func<long> LastChange { get; init; } = () => 0;

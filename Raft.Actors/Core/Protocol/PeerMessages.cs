@@ -41,8 +41,10 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// <summary>The sender's number of shards; 0 if its group is no shard, and from earlier versions.</summary>
     public int Shards { get; init; }
 
-    /// <summary>The oldest version of its state machine that the sender needs to start; 0 without successors.</summary>
-    internal int StoredVersion { get; init; }
+    /// <summary>
+    /// What the sender's state machine tells those of its peers, or 0. Each kind of state machine defines its meaning.
+    /// </summary>
+    internal int MachineReport { get; init; }
 
     /// <summary>The levels at which the classes of the sender's machine begin; null without successors.</summary>
     internal IReadOnlyList<int>? Classes { get; init; }

@@ -99,7 +99,7 @@ internal static class RecoveryEvents
                 $"the log ends at entry {log.LastIndex}: skip entry {index} on the nodes that have it");
         if (index <= log.BaseIndex)
             throw new InvalidDataException($"entry {index} is applied: it is in a snapshot");
-        if (Machines.TableMessages.IsResult(log[index].Payload))
+        if (Machines.ResultFrame.IsResult(log[index].Payload))
             throw new InvalidDataException(
                 $"entry {index} has changed tables, and the later entries build on its rows, so it cannot be skipped. "
                 + "No handler runs for it. Correct the rows with a command, or restore a backup");

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Actors.Timing;

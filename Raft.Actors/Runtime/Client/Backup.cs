@@ -74,24 +74,22 @@ public sealed class Backup : IDisposable
         return this;
     }
 
-    /// <inheritdoc cref="Machines.ITables.Inspect"/>
-    internal Machines.InspectedTables Inspect(Machines.ITables release, params Machines.ShardCatalog[] shards)
+    /// <summary>The state machine's part of the image.</summary>
+    internal Stream OpenState()
     {
         Image.Position = 0;
         Driver.Applier.SkipHead(Image);
-        return release.Inspect(Image, shards);
+        return Image;
     }
 
-    /// <summary>Writes the whole image, as an inspection of its tables has prepared it.</summary>
-    internal void CopyTablesTo(Stream target, Machines.InspectedTables tables)
+    /// <summary>Writes the whole image. A function copies the state machine's part, and may change it.</summary>
+    internal void CopyImageTo(Stream target, Action<Stream, Stream> copyState)
     {
-        Image.Position = 0;
-        Driver.Applier.SkipHead(Image);
-        var head = new byte[Image.Position];
+        var head = new byte[OpenState().Position];
         Image.Position = 0;
         Image.ReadExactly(head);
         target.Write(head);
-        tables.Copy(Image, target);
+        copyState(Image, target);
     }
 
     /// <summary>Writes the whole image. The same backup may be restored on several nodes.</summary>

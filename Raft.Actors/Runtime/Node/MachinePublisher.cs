@@ -16,44 +16,46 @@ internal sealed record PendingWorkChanged(
 internal sealed record EndPause(EffectId Effect) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>
-/// Passes on what a <see cref="RaftMachine{TState}"/> has applied: its steps to the feeds, and its effects to an actor
+/// Passes on what a <see cref="RaftMachine"/> has applied: its steps to the feeds, and its effects to an actor
 /// that lives as long as the node leads.
 /// </summary>
 internal sealed class MachinePublisher(
-    INodeState node, MachineVersions versions, NodeLink link, IActorContext actor, NodeSetup setup)
+    INodeState node, AppliedPendingWork applied, NodeLink link, IActorContext actor, NodeSetup setup)
 {
     private readonly ILoggingAdapter _log = actor.GetLogger();
     private readonly LogThrottle _throttle = new(setup.Clock);
     private int? _restores;                     // null while the feed has no state
     private (IActorRef Actor, Role Leader)? _runner;
     private PendingWork _told = PendingWork.Empty;
-    private MachineClass? _class;               // the one that the feeds and the runner know
+    private HandlerHost? _class;                // the one that the feeds and the runner know
     private Func<Type, Func<object, object>?>? _viewFor;
     private Exception? _conversionFailure;
 
-    private MachineCore Machine => versions.Current.Core;
+    private HandlerHost Machine => applied.Active;
+
+    private MachineVersions? Versions => node.Abilities.Succession as MachineVersions;
 
     /// <summary>The machine has got an entry that has not failed.</summary>
     public void Applied(CommandAnswer.Committed done)
     {
         FollowVersion();
-        if (Machine.Last.Ordered is { } effect)
+        if (Machine.Applied.Ordered is { } effect)
         {
             UpdateRunner();
             _runner?.Actor.Tell(new EndPause(effect));
         }
 
-        if (Machine.Last.Disagreement is { } how && _throttle.Allows(nameof(MachineStep.Disagreement)))
+        if (Machine.Applied is MachineStep { Disagreement: { } how } && _throttle.Allows("effects differ"))
             _log.Warning(
                 "At entry {0} of group {1}, {2}. Either the handler is nondeterministic, or a release has changed it: "
                 + "give a changed command a new Version", done.Index, setup.Group, how);
-        if (node.Tables is not null)
+        if (node.Abilities.WritesResults)
             link.Changes.Missed();              // the log has no commands for subscribers
-        if (Machine.Last is { Command: null, Rows: null })
+        if (!Machine.Shown.HasChange)
             return;
-        if (link.Changes.Reader is not null && Machine.Last.Command is not null)
-            link.Changes.Applied(Machine.Last.CommandBytes, done with { Result = Machine.Last.ReplyBytes });
-        link.States.Publish(done.Index, Machine.Last, follows: _restores == node.Applier.Hashes.Restores, _viewFor);
+        if (link.Changes.Reader is not null && Machine.Applied is MachineStep step)
+            link.Changes.Applied(step.CommandBytes, done with { Result = step.ReplyBytes });
+        link.States.Publish(done.Index, Machine.Shown, follows: _restores == node.Applier.Hashes.Restores, _viewFor);
         _restores = node.Applier.Hashes.Restores;
     }
 
@@ -63,7 +65,7 @@ internal sealed class MachinePublisher(
         if (node.ActingLeader is null)
             return;
         UpdateRunner();                         // so that it knows whether the effect of this result has ended
-        var (cause, _, timer, _) = MachineEntry.Read(TableMessages.CauseOf(entry.Payload));
+        var (cause, _, timer, _) = MachineEntry.Read(ResultFrame.CauseOf(entry.Payload));
         if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
             _log.Warning(
                 "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}", timer,
@@ -82,11 +84,11 @@ internal sealed class MachinePublisher(
         int? restores = hasState ? node.Applier.Hashes.Restores : null;
         if (restores != _restores || hasState != link.States.HasState)
             link.States.Publish(
-                hasState ? node.Applier.Position : 0, hasState ? Machine.Last : null, follows: false, _viewFor);
+                hasState ? node.Applier.Position : 0, hasState ? Machine.Shown : null, follows: false, _viewFor);
         _restores = restores;
-        if (_class != versions.All[^1] || _conversionFailure is not null)
+        if ((Versions is { } versions && _class != versions.All[^1].Core) || _conversionFailure is not null)
             ReportConversion();
-        if (Machine.Last.PendingWork.TimerCount > 0)
+        if (Machine.Applied.PendingWork.TimerCount > 0)
             link.ClockMs = node.ActingLeader?.ClockMs(node.Now)
                 ?? Math.Max(node.Applier.ClockMs, node.Role.Replica.IdleClock.MsOf(node.Ledger.Log.LastTerm));
         UpdateRunner();
@@ -109,22 +111,24 @@ internal sealed class MachinePublisher(
     /// <summary>After an activation the feeds begin again, and effects get the new handlers.</summary>
     private void FollowVersion()
     {
-        if (versions.Current != _class)
-            Follow(versions.Current);
+        if (Machine != _class)
+            Follow(Machine);
     }
 
-    private void Follow(MachineClass active)
+    private void Follow(HandlerHost active)
     {
         if (_class is not null)
         {
-            _log.Info("Group {0} now runs version {1} of its state machine", setup.Group, active.Number);
+            _log.Info("Group {0} now runs version {1} of its state machine", setup.Group, Versions!.Active);
             StopRunner();
             link.Changes.Replaced();
         }
 
-        (_class, _restores, active.Core.Group) = (active, null, setup.Group);
-        LimitSteps(active.Core);
-        _viewFor = versions.All.Count > 1 ? reader => versions.ViewOf(active, reader) : null;
+        (_class, _restores, active.Group) = (active, null, setup.Group);
+        LimitSteps(active as MachineCore);
+        _viewFor = Versions is { All.Count: > 1, Current: var owner } versions
+            ? reader => versions.ViewOf(owner, reader)
+            : null;
     }
 
     private void ReportConversion()
@@ -151,20 +155,20 @@ internal sealed class MachinePublisher(
             FollowVersion();
         if (_runner?.Leader != leader)
             StopRunner();
-        if (leader is null || Machine.Last.PendingWork.HasWorkOf(_told))
+        if (leader is null || Machine.Applied.PendingWork.HasWorkOf(_told))
             return;
         _runner ??= (actor.ActorOf(setup.Services!.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
-        _runner.Value.Actor.Tell(new PendingWorkChanged(_told = Machine.Last.PendingWork));
+        _runner.Value.Actor.Tell(new PendingWorkChanged(_told = Machine.Applied.PendingWork));
     }
 
-    private void LimitSteps(MachineCore core)
+    private void LimitSteps(MachineCore? core)
     {
         if (SystemTime.Of(actor.System) is ManualTime)
             return;
         // The feed outlives the node, so this function must not refer to the node or its state machine.
         var account = node.Memory.Account;
-        core.Budget = new(GC.GetAllocatedBytesForCurrentThread, () => account.StepBytes);
-        link.States.Budget = core.Budget;
+        link.States.Budget = new(GC.GetAllocatedBytesForCurrentThread, () => account.StepBytes);
+        core?.Budget = link.States.Budget;
     }
 
     private void WarnOfSkippedChanges()
@@ -174,6 +178,6 @@ internal sealed class MachinePublisher(
             _log.Warning(
                 "A change feed of group {0} skips to the present state, because the commands that its reader has not "
                 + "seen have allocated over {1} MiB. Read faster, let the handlers allocate less, or raise raft.memory",
-                setup.Group, Machine.Budget.MostBytes() >> 20);
+                setup.Group, link.States.Budget.MostBytes() >> 20);
     }
 }

@@ -32,8 +32,8 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>The JSON options of a typed machine, once <see cref="Machine"/> has completed.</summary>
     public System.Text.Json.JsonSerializerOptions? Json { get; private set; }
 
-    /// <summary>The tables of that machine, or null.</summary>
-    public ITables? Tables { get; private set; }
+    /// <summary>The release of that machine if it has to be declared, or null.</summary>
+    public IDeclaredRelease? Declared { get; private set; }
 
     /// <summary>The work of this node and of the earlier nodes of its group.</summary>
     public BackgroundWork Work { get; init; } = new();
@@ -191,7 +191,7 @@ internal sealed class NodeLink(TimeProvider time)
     /// <summary>Lets go of the former machine: this object outlives it, and its state can be large.</summary>
     private void Show(IStateMachine? machine)
     {
-        Tables = machine?.Abilities.Tables;
+        Declared = machine?.Abilities.Rehearsal as IDeclaredRelease;
         if (_created.Task.IsCompleted)
             _created = Timing.SystemTime.NewSource<IStateMachine?>(time);
         _created.TrySetResult(machine);

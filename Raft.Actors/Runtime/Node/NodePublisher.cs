@@ -31,7 +31,7 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
     public void Started(NodeDriver driver)
     {
         _driver = driver;
-        if (driver.Abilities.PendingWork is Machines.AppliedPendingWork { Versions: var machine })
+        if (driver.Abilities.PendingWork is Machines.AppliedPendingWork machine)
             (_machine ??= new MachinePublisher(driver, machine, _link, actor, setup)).Update();
         enter(driver.Role);
         Publish();

@@ -4,7 +4,7 @@ using Raft.Actors.Timing;
 namespace Raft.Actors.Node;
 
 /// <summary>
-/// Passes the steps of a <see cref="RaftMachine{TState}"/> to readers, which take them at their own pace. The node
+/// Passes the steps of a <see cref="RaftMachine"/> to readers, which take them at their own pace. The node
 /// never waits: a reader that is too far behind continues with the present state.
 /// </summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "The source has no timer.")]
@@ -22,7 +22,7 @@ internal sealed class StateFeed(TimeProvider time)
     private readonly TimeProvider _time = time;
     private readonly CancellationTokenSource _ending = new();
     private Reader[] _readers = [];
-    private (long Index, MachineStep? Step) _now;
+    private (long Index, IFeedStep? Step) _now;
     private Func<Type, Func<object, object>?>? _viewFor;
     private bool _hasEnded;
 
@@ -74,7 +74,7 @@ internal sealed class StateFeed(TimeProvider time)
     /// <param name="step">The step, or null while the node has no valid state.</param>
     /// <param name="follows">Whether only its command has changed the state since the last step.</param>
     /// <param name="viewFor">See <see cref="MachineVersions.ViewOf"/>. Null if no reader needs a conversion.</param>
-    public void Publish(long index, MachineStep? step, bool follows, Func<Type, Func<object, object>?>? viewFor = null)
+    public void Publish(long index, IFeedStep? step, bool follows, Func<Type, Func<object, object>?>? viewFor = null)
     {
         lock (_gate)
         {
@@ -124,7 +124,7 @@ internal sealed class StateFeed(TimeProvider time)
     /// </summary>
     internal sealed class Reader(StateFeed feed, Type machine) : IDisposable
     {
-        private readonly Queue<(long Index, MachineStep Step)> _waiting = new();
+        private readonly Queue<(long Index, IFeedStep Step)> _waiting = new();
         private TaskCompletionSource<bool>? _more;
         private long _allocatedBytes;
         private long _bytes;
@@ -187,12 +187,12 @@ internal sealed class StateFeed(TimeProvider time)
 
         public void Wake() => Interlocked.Exchange(ref _more, null)?.SetResult(true);
 
-        public void Add(long index, MachineStep? step)
+        public void Add(long index, IFeedStep? step)
         {
             var isOverBudget = step is not null && _allocatedBytes >= feed.Budget.MostBytes();
             if (isOverBudget)
                 feed.HasExceededBudget = true;
-            var isFull = _bytes >= MaxBytes || (_waiting.Count >= MaxChanges && step?.Rows is null);
+            var isFull = _bytes >= MaxBytes || (_waiting.Count >= MaxChanges && step?.KeepsState != false);
             if (step is null || _needsState || isOverBudget || isFull)
             {
                 _waiting.Clear();
@@ -201,16 +201,10 @@ internal sealed class StateFeed(TimeProvider time)
                 return;
             }
 
-            // Changed rows know their size. Old versions of the timers and effects must not stay with them.
-            if (step.Rows is { } rows)
-                step = new(step.State, PendingWork.Empty) { Rows = rows, Reply = rows };
             _waiting.Enqueue((index, step));
-            _bytes += SizeOf(step);
+            _bytes += step.Bytes;
             _allocatedBytes += step.AllocatedBytes;
         }
-
-        private static long SizeOf(MachineStep step) =>
-            step.Rows?.Bytes ?? step.CommandBytes.Length + step.ReplyBytes.Length;
 
         private async Task TakeNap()
         {
@@ -243,14 +237,14 @@ internal sealed class StateFeed(TimeProvider time)
             if (_needsState && feed._now is (var index, { } whole))
             {
                 _needsState = false;
-                return new(index, whole.State, null, null);
+                return whole.ItemAt(index, follows: false);
             }
 
             if (!_waiting.TryDequeue(out var next))
                 return null;
-            _bytes -= SizeOf(next.Step);
+            _bytes -= next.Step.Bytes;
             _allocatedBytes -= next.Step.AllocatedBytes;
-            return new(next.Index, next.Step.State, next.Step.Command, next.Step.Reply);
+            return next.Step.ItemAt(next.Index, follows: true);
         }
     }
 }

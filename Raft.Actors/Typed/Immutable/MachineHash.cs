@@ -24,8 +24,8 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
     }
 
     /// <summary>Whether the nodes compare the JSON of a machine's state.</summary>
-    public static bool IsOfJson(RaftMachine machine) =>
-        machine is not IHashedState && !StorableTypes.HasHashTable(machine.Core.Handlers.State);
+    public static bool IsOfJson(IImmutableMachine machine) =>
+        machine is not IHashedState && !StorableTypes.HasHashTable(machine.Core.StateType);
 
     public Func<(ulong Hash, long Bytes)> CaptureHash()
     {
@@ -33,15 +33,15 @@ internal sealed class MachineHash(MachineVersions versions) : IImmutableState, I
             return () => default;
         var core = versions.Current.Core;
         var (state, work) = (core.Last.State, core.Records ? core.Last.PendingWork : PendingWork.Empty);
-        var (handlers, isInvariant) = (core.Handlers, core.Records);
-        return () => Of(handlers, state, work, isInvariant);
+        var isInvariant = core.Records;
+        return () => Of(core, state, work, isInvariant);
     }
 
     /// <summary>The hash of a state's JSON and of its pending work, and the bytes that it covers. It is slow.</summary>
-    public static (ulong Hash, long Bytes) Of(Handlers handlers, object state, PendingWork work, bool isInvariant)
+    public static (ulong Hash, long Bytes) Of(MachineCore core, object state, PendingWork work, bool isInvariant)
     {
-        var own = new StreamedState(handlers.Bytes.Format!, state, handlers.State, isInvariant).Digest;
-        var pending = PendingWorkHash.Of(work, handlers);
+        var own = new StreamedState(core.Handlers.Bytes.Format!, state, core.StateType, isInvariant).Digest;
+        var pending = PendingWorkHash.Of(work, core.Handlers);
         return (own.Hash + pending.Hash, own.Bytes + pending.Bytes);
     }
 }

@@ -13,6 +13,17 @@ internal static class RecordedEffects
     /// <summary>The most bytes that the length of an effect takes.</summary>
     private const int LengthBytes = 5;
 
+    /// <summary>Adds the effects that a command has emitted on its leader to its entry.</summary>
+    public static Drafted<MachineStep> Record(
+        Drafted<MachineStep> draft, long index, ILeaderInputs? leader, Handlers handlers)
+    {
+        if (!draft.Step.HasEmitted || leader is not { Records: true })
+            return draft;
+        var roomBytes = Math.Min(leader.MaxCommandBytes - draft.Entry.Command.Length, leader.SpareBytes);
+        var entry = draft.Entry with { Effects = Write(draft.Step.PendingWork, index, roomBytes) };
+        return draft with { Entry = entry, Step = Adopt(draft.Step, index, entry.Effects, handlers) };
+    }
+
     /// <summary>Records the effects that the command at an index has emitted.</summary>
     /// <param name="work">The pending work after the command.</param>
     /// <param name="index">The command's position.</param>

@@ -93,7 +93,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     int IStateMachine.Level => Math.Max(Level, _formatLevel);
 
-    object IObjectMachine.State => Capture();
+    object IMemoryMachine.State => Capture();
 
     /// <summary>
     /// Applies a command. It must be deterministic: see <see cref="IStateMachine"/>. An exception other than
@@ -330,7 +330,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 }
 
 /// <summary>A <see cref="TypedMachine{TCommand, TQuery, TAnswer, TState}"/> of any types.</summary>
-internal interface ITypedMachine : IObjectMachine
+internal interface ITypedMachine : IMemoryMachine
 {
     /// <summary>Calls the visitor with the types of the machine.</summary>
     T Accept<T>(IVisitor<T> visitor);

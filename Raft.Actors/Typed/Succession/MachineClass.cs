@@ -28,7 +28,7 @@ internal sealed class MachineClass
     private readonly Dictionary<(MessageKind, string), (MessageConverter Message, MessageConverter? Reply)> _ways = [];
 
     /// <exception cref="InvalidOperationException">The two classes do not fit. The message has the remedy.</exception>
-    public MachineClass(RaftMachine machine)
+    public MachineClass(IImmutableMachine machine)
     {
         (Machine, _handled) = (machine, machine.Core.Handlers.All.ToDictionary(one => (one.Kind, one.Name)));
         if (machine.Succession is not { } succession)
@@ -47,7 +47,7 @@ internal sealed class MachineClass
             Add(converter);
     }
 
-    public RaftMachine Machine { get; }
+    public IImmutableMachine Machine { get; }
 
     public MachineCore Core => Machine.Core;
 
@@ -95,7 +95,7 @@ internal sealed class MachineClass
     public MachineStep Convert(MachineStep old)
     {
         var (state, work) = (ConvertState(old.State), old.PendingWork);
-        using var scope = new HandlerScope(Core, state, work, null);
+        using var scope = new StateScope(Core.Handlers, state, work, null);
         foreach (var timer in old.PendingWork.Timers.Concat(old.PendingWork.UtcTimers).Where(one => IsOld(one.Command)))
             work = Run($"the timer '{timer.Name}'", () =>
                 work.With(timer with { Command = Convert(MessageKind.Command, timer.Command).Bytes }));
@@ -179,7 +179,7 @@ internal sealed class MachineClass
 
     private object RunOnState(object old)
     {
-        using var scope = new HandlerScope(Previous!.Core, old, PendingWork.Empty, null);
+        using var scope = new StateScope(Previous!.Core.Handlers, old, PendingWork.Empty, null);
         return Run("the state", () => Machine.Succession!.State(old) ?? throw IsNull());
     }
 

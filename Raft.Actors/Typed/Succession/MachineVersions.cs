@@ -15,7 +15,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
     private int _recorded;                                  // the class level that the log or an image has shown
 
     /// <exception cref="InvalidOperationException">A class does not fit its predecessor.</exception>
-    public MachineVersions(RaftMachine newest)
+    public MachineVersions(IImmutableMachine newest)
     {
         for (var version = new MachineClass(newest); version is not null; version = version.Previous)
             _all.Insert(0, version);
@@ -233,7 +233,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
     }
 
     private static ulong DigestOf(MachineCore core, MachineStep step) =>
-        MachineHash.Of(core.Handlers, step.State, step.PendingWork, true).Hash;
+        MachineHash.Of(core, step.State, step.PendingWork, true).Hash;
 
     private static bool IsInitial(MachineCore core) => DigestOf(core, core.Last) == DigestOf(core, core.Initial);
 
@@ -273,7 +273,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
         Converted converted;
         try
         {
-            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.PendingWork, null);
+            using var scope = core.ToRead(core.Ahead);
             converted = _active.Convert(MessageKind.Command, entry.Command);
             if (leader?.MayUse(TypedBytes.LevelIn(converted.Bytes)) == false)
                 throw new InvalidOperationException("its new form needs an upgrade of all members");
@@ -292,7 +292,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
             return done;
         try
         {
-            using var scope = new HandlerScope(core, core.Ahead.State, core.Ahead.PendingWork, null);
+            using var scope = core.ToRead(core.Ahead);
             var reply = back(done.Result);
             return With(done, reply.Length <= ConvertedEntry.MaxReplyBytes
                 ? reply
@@ -318,7 +318,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
                 $"the query '{name}' belongs to version {owner.Number}, which is not active yet. Send the old query");
         try
         {
-            using var scope = new HandlerScope(core, step.State, step.PendingWork, null);
+            using var scope = core.ToRead(step);
             var converted = version.Convert(MessageKind.Query, query);
             var reply = core.Query(step, converted.Bytes);
             return converted.Reply is { } back && !TypedBytes.IsRefusal(reply) ? back(reply) : reply;

@@ -14,9 +14,10 @@ public sealed class RaftSuccession
     private readonly Dictionary<Type, MessageConverter> _converters = [];
     private bool _isClosed;
 
-    internal RaftSuccession(RaftMachine previous, Func<object, object?> state) => (Previous, State) = (previous, state);
+    internal RaftSuccession(IImmutableMachine previous, Func<object, object?> state) =>
+        (Previous, State) = (previous, state);
 
-    internal RaftMachine Previous { get; }
+    internal IImmutableMachine Previous { get; }
 
     internal Func<object, object?> State { get; }
 

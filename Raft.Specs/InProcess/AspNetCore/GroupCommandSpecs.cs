@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Hosting;
-using Raft.Specs.Pure.Stores.Tables;
+using Raft.Specs.Pure.Tables;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.AspNetCore;

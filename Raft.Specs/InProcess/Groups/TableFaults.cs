@@ -1,5 +1,5 @@
 using Raft.Actors.Machines;
-using Raft.Specs.InProcess.Stores.Tables;
+using Raft.Specs.InProcess.Tables;
 
 namespace Raft.Specs.InProcess.Groups;
 

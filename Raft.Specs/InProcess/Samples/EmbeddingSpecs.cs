@@ -39,7 +39,7 @@ public sealed class EmbeddingSpecs : IDisposable
     public void All_code_in_the_documents_of_the_library_is_compiled()
     {
         var code = Repository.Files("Raft.Specs/InProcess", ".cs")
-            .Concat(Repository.Files("Raft.Specs/Pure/Stores/Tables", ".cs"))
+            .Concat(Repository.Files("Raft.Specs/Pure/Tables", ".cs"))
             .Concat(Repository.Files("Raft.Actors/samples", ".cs")).Select(file => Plain(file.Lines)).ToList();
         var blocks = Repository.Files("Raft.Actors", ".md")
             .Concat(Repository.Files("Raft.Specs/TestKit", ".md"))

@@ -59,7 +59,7 @@ public sealed class CultureSpecs
         CultureInfo.CurrentCulture = writerHasComma ? CultureInfo.InvariantCulture : Comma;
         reader.Restore(new MemoryStream(image));
 
-        Assert.Equal(Price, ((IObjectMachine)reader).State);
+        Assert.Equal(Price, ((IMemoryMachine)reader).State);
         Assert.Equal(image, ImageOf(reader));
         Assert.Equal(hash, reader.Abilities.Immutable!.CaptureHash()());
     }
@@ -69,7 +69,7 @@ public sealed class CultureSpecs
     {
         CultureInfo.CurrentCulture = Comma;
         var image = ImageOf(Paid(FeatureLevel.Stamps));
-        IObjectMachine reader = Paid(FeatureLevel.Records);
+        IMemoryMachine reader = Paid(FeatureLevel.Records);
 
         reader.Restore(new MemoryStream(image));
 

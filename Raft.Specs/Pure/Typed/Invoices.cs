@@ -6,20 +6,21 @@ namespace Raft.Specs.Pure.Typed;
 /// <summary>Releases of a machine whose types have the same stored names, and other defaults.</summary>
 public static class Invoices
 {
-    public static RaftMachine Old() => new Machine<Old19, Bill19>(bill => new(default, bill.Vat));
+    internal static IImmutableMachine Old() => new Machine<Old19, Bill19>(bill => new(default, bill.Vat));
 
-    public static RaftMachine EditedState() => new Machine<New21, Bill19>(bill => new(default, bill.Vat));
+    internal static IImmutableMachine EditedState() => new Machine<New21, Bill19>(bill => new(default, bill.Vat));
 
-    public static RaftMachine EditedCommand() => new Machine<Old19, Bill21>(bill => new(default, bill.Vat));
+    internal static IImmutableMachine EditedCommand() => new Machine<Old19, Bill21>(bill => new(default, bill.Vat));
 
-    public static RaftMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
+    internal static IImmutableMachine EditedBoth() => new Machine<New21, Bill21>(bill => new(default, bill.Vat));
 
-    public static RaftMachine Of<TState>(TState state)
+    internal static IImmutableMachine Of<TState>(TState state)
         where TState : notnull => new Holder<TState>(state);
 
-    public static RaftMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
+    internal static IImmutableMachine Computed() => new Machine<WithLastDay, Bill19>(bill => new(default, bill.Vat));
 
-    public static RaftMachine Discounted() => new Machine<WithDiscount, Bill19>(bill => new(default, bill.Vat, 0.00m));
+    internal static IImmutableMachine Discounted() =>
+        new Machine<WithDiscount, Bill19>(bill => new(default, bill.Vat, 0.00m));
 
     [RaftType("invoice-bill")]
     public sealed record Bill19([Since(2)] int Vat = 19, bool IsLater = false, Shipping? Shipping = null) : IBill;

@@ -3,7 +3,7 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Pure.Typed;
 
 /// <summary>A machine as a leader uses it, without a node: it rehearses each proposal, and applies the entry.</summary>
-internal sealed class LeadingMachine(RaftMachine machine) : ILeaderInputs
+internal sealed class LeadingMachine(IImmutableMachine machine) : ILeaderInputs
 {
     public static readonly ReadOnlyMemory<byte> Tick = new MachineEntry(EntryCause.Tick).Write();
 
@@ -40,7 +40,7 @@ internal sealed class LeadingMachine(RaftMachine machine) : ILeaderInputs
     }
 
     /// <summary>Lets another machine apply the whole log.</summary>
-    public MachineCore Replay(RaftMachine other)
+    public MachineCore Replay(IImmutableMachine other)
     {
         other.Core.Records = Records;
         foreach (var (context, payload) in Log)
@@ -49,7 +49,7 @@ internal sealed class LeadingMachine(RaftMachine machine) : ILeaderInputs
     }
 
     /// <summary>Gives another machine a snapshot.</summary>
-    public static MachineCore Copy(MachineCore from, RaftMachine to)
+    public static MachineCore Copy(MachineCore from, IImmutableMachine to)
     {
         using var image = new MemoryStream();
         from.Capture().WriteTo(image);

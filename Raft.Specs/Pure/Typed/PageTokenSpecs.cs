@@ -44,7 +44,7 @@ public sealed class PageTokenSpecs
     [InlineData("", "team")]
     public void A_token_fits_no_other_prefix_but_one_that_names_none_stays_valid(string own, string other)
     {
-        using var query = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, null) { IsQuery = true };
+        using var query = new StateScope(new Cafe(1).Handlers, 0L, PendingWork.Empty, null) { IsQuery = true };
         var names = Teams.Seek();
         var token = names.StartingWith(own).Page(1).Next;
 
@@ -59,7 +59,7 @@ public sealed class PageTokenSpecs
         var plain = Teams.Seek().Page(1).Next;
         Assert.Equal(plain, Teams.Seek().StartingWith("team").Page(1).Next);       // as in a TypedMachine
 
-        using var command = new HandlerScope(new Cafe(1).Core, 0L, PendingWork.Empty, default(CommandContext));
+        using var command = new StateScope(new Cafe(1).Handlers, 0L, PendingWork.Empty, default(CommandContext));
 
         Assert.Equal(plain, Teams.Seek().StartingWith("team").Page(1).Next);
     }

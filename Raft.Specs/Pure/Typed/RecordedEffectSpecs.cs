@@ -102,7 +102,7 @@ public sealed class RecordedEffectSpecs
     {
         var leader = new LeadingMachine(new Till("c", timer: ("a", 1))) { Records = false };
         leader.Commit(new Buy("ana"));
-        RaftMachine[] both = [new Till("c", timer: ("a", 1)), new Till(emits, timer: (text, hours))];
+        IImmutableMachine[] both = [new Till("c", timer: ("a", 1)), new Till(emits, timer: (text, hours))];
         var cores = both.Select(leader.Replay).ToList();
 
         Assert.Single(both.Select(HashOf).Distinct());

@@ -28,13 +28,13 @@ public sealed class StartupCheckSpecs
     public void A_computed_span_is_refused_with_the_attribute_that_allows_it()
     {
         Assert.Contains("mark it [JsonIgnore]", Refusal(new Spanned("a")), StringComparison.Ordinal);
-        Assert.Equal(new Ignored("a"), ((IObjectMachine)new Holder<Ignored>(new("a"))).State);
+        Assert.Equal(new Ignored("a"), ((IMemoryMachine)new Holder<Ignored>(new("a"))).State);
     }
 
     [Fact]
     public void A_TypedMachine_that_asks_for_a_GUID_stops_instead_of_rejecting_its_stored_commands()
     {
-        IObjectMachine desk = new Desk();
+        IMemoryMachine desk = new Desk();
         var stored = desk.Bytes.WriteJson(new Open(), typeof(Open), Purpose.Command);
 
         var stopped = Assert.Throws<InvalidOperationException>(() => desk.Apply(new(1, 1), stored));

@@ -196,7 +196,7 @@ public sealed class SuccessorSpecs
             [.. Enumerable.Range(0, random.Next(8)).Select(_ => (byte)(random.Next(256) >> random.Next(8)))];
     }
 
-    private static string Refusal(RaftMachine machine) =>
+    private static string Refusal(IImmutableMachine machine) =>
         Assert.Throws<InvalidOperationException>(() => machine.Versions).Message;
 
     private static byte[] ImageOf(IStateMachine machine)

@@ -8,7 +8,7 @@ namespace Raft.Specs.Rules.Tidy;
 [Collection(nameof(CompiledCode))]
 public sealed class LayerSpecs
 {
-    private static readonly string[] Wings = ["Core", "Typed", "Runtime", "Groups", "Stores", "Hosting"];
+    private static readonly string[] Wings = ["Core", "Typed", "Runtime", "Tables", "Groups", "Stores", "Hosting"];
 
     [Fact]
     public void The_map_has_exactly_the_folders_of_the_library_and_of_the_specs()

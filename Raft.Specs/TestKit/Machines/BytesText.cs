@@ -14,7 +14,7 @@ internal static class BytesText
 
     /// <summary>An entry, a query or a reply of a <see cref="RaftMachine{TState}"/>.</summary>
     public static string Of(Handlers handlers, ReadOnlyMemory<byte> written) =>
-        Of(handlers, MachineEntry.Read(TableMessages.CauseOf(written)));
+        Of(handlers, MachineEntry.Read(ResultFrame.CauseOf(written)));
 
     private static string Of(Handlers handlers, MachineEntry read) => read switch
     {

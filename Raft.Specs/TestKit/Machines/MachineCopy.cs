@@ -61,13 +61,14 @@ internal sealed class MachineCopy(TestedMachine tested, Action<IStateMachine, Ex
     /// <summary>A simulated group is a new one, so it begins with the class under test.</summary>
     private static IStateMachine Newest(IStateMachine machine)
     {
-        (machine as RaftMachine)?.Versions.Reach(machine.Level);
+        (machine as IImmutableMachine)?.Versions.Reach(machine.Level);
         return machine;
     }
 
-    private CommandContext WithLevel(CommandContext context) => _machine is RaftMachine { Versions: var versions }
-        ? context with { Level = Math.Max(context.Level, versions.LevelOf(versions.Active)) }
-        : context;
+    private CommandContext WithLevel(CommandContext context) =>
+        _machine is IImmutableMachine { Versions: var versions }
+            ? context with { Level = Math.Max(context.Level, versions.LevelOf(versions.Active)) }
+            : context;
 
     private byte[] Execute(CommandContext context, ReadOnlyMemory<byte> command)
     {

@@ -15,9 +15,9 @@ internal sealed class PendingWorkCheck(Handlers latest)
     private readonly Dictionary<long, (string Version, List<string> Pending)> _first = [];
 
     /// <summary>Returns how the step of a version differs from what another one had at its index, or null.</summary>
-    public string? FaultIn(MachineStep step, long index, string version, Func<string> command)
+    public string? FaultIn(EntryStep step, long index, string version, Func<string> command)
     {
-        if (step.Disagreement is { } how)
+        if (step is MachineStep { Disagreement: { } how })
             return $"In the {version} version, {how}. {Rule}";
         var pending = Describe(step.PendingWork);
         if (_first.TryAdd(index, (version, pending)))

@@ -38,7 +38,7 @@ internal sealed record MachineVersion(
     public static MachineVersion Of(string name, Func<RaftMachine> create, Func<Random, IAnyRaftCommand> command)
     {
         var machine = create();
-        var handlers = machine.Core.Handlers;
+        var handlers = machine.Handlers;
         return new MachineVersion(name, create, (group, random) =>
         {
             var sent = command(random);
@@ -78,7 +78,7 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
     private readonly Dictionary<TestNode, IStateMachine> _machines = [];
     private readonly List<Task<string?>> _calls = [];
     private readonly PendingWorkCheck? _pending =
-        next.Create() is RaftMachine latest ? new(latest.Core.Handlers) : null;
+        next.Create() is RaftMachine latest ? new(latest.Handlers) : null;
     private string? _fault;
 
     /// <summary>Whose commands a node's clients send. Those of a successor need its activation.</summary>
@@ -260,10 +260,11 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
         public long Index { get; private set; }
 
-        public object State => _machine.State;
+        /// <summary>Null for tables.</summary>
+        public object? State => (_machine as IMemoryMachine)?.State;
 
         /// <summary>What the last entry has done, if the machine has timers and effects.</summary>
-        public MachineStep? Step => (_machine as RaftMachine)?.Versions.Current.Core.Last;
+        public EntryStep? Step => (_machine as RaftMachine)?.Runner.Active.Applied;
 
         // The run compares the versions itself.
         MachineAbilities IStateMachine.Abilities => _machine.Abilities with { Hashed = null, Immutable = null };

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Raft.Host.Configuration;
 using Raft.Specs.Pure.Persistence;
-using Raft.Specs.Pure.Stores.Tables;
+using Raft.Specs.Pure.Tables;
 using Raft.Specs.Tools.Simulation.Store;
 using Raft.Testing.Simulation;
 

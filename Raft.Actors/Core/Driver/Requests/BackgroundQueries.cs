@@ -45,7 +45,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
     }
 
     private Func<(ReadOnlyMemory<byte>, long)>? Prepare(ReadOnlyMemory<byte> query) =>
-        node.Abilities.Tables is { } tables ? tables.QueryInBackground(query)
+        node.Abilities.QueryLater is { } later ? later(query)
         : node.Machine.QueryInBackground(query) is { } run ? WithoutPosition(run) : null;
 
     private static Func<(ReadOnlyMemory<byte>, long)> WithoutPosition(Func<ReadOnlyMemory<byte>> run) =>

@@ -8,7 +8,7 @@ namespace Raft.Actors.Driver;
 internal static class NodeSymptoms
 {
     public static IEnumerable<Symptom> Of(INodeState node) => OfMembers(node).Concat(OfClocks(node))
-        .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms).Concat(node.Tables?.Symptoms ?? [])
+        .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms).Concat(node.Results?.Symptoms ?? [])
         .Concat(new[] { node.Replay.Symptom, node.Comparison.Releases.Symptom, node.Succession?.Symptom }
             .OfType<Symptom>())
         .Concat(node.HasState && node.Abilities.PendingWork?.Failures is { Count: > 0 } failures

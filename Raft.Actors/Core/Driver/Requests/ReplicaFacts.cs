@@ -24,7 +24,7 @@ internal sealed record ReplicaFacts(
         return new(
             status, node.Ledger.History?.Id ?? 0, node.Ledger.ConfigurationIndex, node.Replay.IsPending,
             account[MemoryShare.State] + account.Tolerated + (status.StateBytes is null ? log : 0),
-            ((node.Abilities.Tables is null ? 2 : DiskPlan.Factor) * Math.Max(image, status.StateBytes ?? 0)) + log)
+            ((node.Abilities.WritesResults ? DiskPlan.Factor : 2) * Math.Max(image, status.StateBytes ?? 0)) + log)
         {
             NeedsEarlierClass = node.Succession?.NeedsEarlierClass == true,
         };

@@ -70,7 +70,7 @@ internal sealed class RequestServer(
         else if (rights != 0 && !node.Abilities.HasRights(rights))
             requests.Answer(ticket, RightsChanged.Instance, node.Now);
         else if (AsksForVersions(read))
-            requests.Answer(ticket, node.Tables?.Versions() ?? node.Succession!.Versions(), node.Now);
+            requests.Answer(ticket, node.Results?.Versions() ?? node.Succession!.Versions(), node.Now);
         else if (!_slow.Take(ticket, query))
             requests.Answer(ticket, node.Applier.Answer(query, _slow.Refusal), node.Now);
     }
@@ -115,7 +115,7 @@ internal sealed class RequestServer(
 
     /// <summary>Only the leader hears from all members, so it answers this query.</summary>
     private bool AsksForVersions(ClientRead read) =>
-        (node.Succession is not null || node.Tables is not null) && RaftVersions.IsQuery(read.Query);
+        (node.Succession is not null || node.Results is not null) && RaftVersions.IsQuery(read.Query);
 
     /// <summary>
     /// Whether to forward a read because this follower lags too far behind. An empty query is never forwarded, since
@@ -180,7 +180,7 @@ internal sealed class RequestServer(
     {
         var cost = Admission.CostOf(command.Command);
         var (inactive, first) = node.Succession?.Admit(command.Command) ?? default;
-        if ((inactive ?? node.Tables?.Refuse(command.Command) ?? Admission.Refuse(command.Command, cost))
+        if ((inactive ?? node.Results?.Refuse(command.Command) ?? Admission.Refuse(command.Command, cost))
             is { } refusal)
         {
             requests.Answer(caller, refusal);

@@ -18,7 +18,7 @@ internal sealed class SnapshotHealth(
     public Exception? Failure { get; set; }
 
     /// <summary>See <see cref="DiskPlan.WorkAwaitsSnapshot"/>.</summary>
-    public bool WorkAwaitsSnapshot => node.HasState && node.Abilities.Tables is not null
+    public bool WorkAwaitsSnapshot => node.HasState && node.Abilities.WritesResults
         && DiskPlan.WorkAwaitsSnapshot(images.FreeBytes, node.Applier.StateBytes, node.Applier.UncommittedBytes)
         && pace.Allows(node.Applier.AppliedIndex, kept.Latest);
 
@@ -32,7 +32,7 @@ internal sealed class SnapshotHealth(
         {
             var latest = kept.Latest?.Snapshot.SizeBytes ?? 0;
             var changed = Math.Max(node.Applier.UncommittedBytes, kept.Latest?.ChangesSince is null ? 0 : latest);
-            return node.Abilities.Tables is not null ? DiskPlan.ForChanges(changed)
+            return node.Abilities.WritesResults ? DiskPlan.ForChanges(changed)
                 : changed > 0 ? 2 * changed : Math.Max(0, latest + pace.UnsavedBytes - kept.OlderImageBytes);
         }
     }
@@ -62,7 +62,7 @@ internal sealed class SnapshotHealth(
                 $"Its disk has {free >> 20} MiB free, and the next snapshot needs about {(needed >> 20) + 1} MiB."));
         else if (installer.Refusal is { } why)
             yield return new(ProblemCode.DiskLow, self, $"It cannot store the leader's state: {why}.");
-        else if (node.HasState && node.Abilities.Tables is not null && PlannedBytes is var planned && free < planned)
+        else if (node.HasState && node.Abilities.WritesResults && PlannedBytes is var planned && free < planned)
             yield return new(ProblemCode.DiskLow, self, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Its disk has {free >> 20} MiB free, and a backup or a new member may need {planned >> 20} MiB."));

@@ -93,7 +93,7 @@ internal sealed class SnapshotInstaller(
             Number = numbers.Next();
         var (number, parts, transfer) = (Number, _parts, _transfer);
         (_parts, _isWriting) = ([], true);
-        long? ownTableBytes = node.Abilities.Tables is null ? null : node.Applier.StateBytes;
+        long? ownTableBytes = node.Abilities.WritesResults ? node.Applier.StateBytes : null;
         thread.Background(() => open.Use(() => Write(number, parts, ownTableBytes)), failure =>
         {
             _isWriting = false;

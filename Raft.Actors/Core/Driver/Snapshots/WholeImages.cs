@@ -46,9 +46,9 @@ internal sealed class WholeImages(
     public TimeSpan DueAt => _written is null ? TimeSpan.MaxValue : _usedAt + KeptFor;
 
     /// <inheritdoc cref="DiskPlan.RefusalOfBackup"/>
-    public IOException? Refusal => node.Abilities.Tables is null
-        ? null
-        : DiskPlan.RefusalOfBackup(images.FreeBytes, node.Applier.UncommittedBytes);
+    public IOException? Refusal => node.Abilities.WritesResults
+        ? DiskPlan.RefusalOfBackup(images.FreeBytes, node.Applier.UncommittedBytes)
+        : null;
 
     /// <summary>The answer after which a client asks another member for the backup.</summary>
     public NoAnswer NoImage(string why) => new($"on {node.Settings.Node}, {NotWritten}: {why}");
@@ -93,9 +93,9 @@ internal sealed class WholeImages(
         (_isWanted, _writing) = (false, latest);
         var (number, written) = (numbers.Next(), default((long, uint, ReadOnlyMemory<byte>)));
         var (stateBytes, takesWrites) = (node.Applier.StateBytes, !IsNeededForMajority);
-        Action<long>? checkDisk = node.Abilities.Tables is null
-            ? null
-            : done => DiskPlan.CheckWriting(images.MeasureFreeBytes(), stateBytes, done, takesWrites);
+        Action<long>? checkDisk = node.Abilities.WritesResults
+            ? done => DiskPlan.CheckWriting(images.MeasureFreeBytes(), stateBytes, done, takesWrites)
+            : null;
         IMachineView? state = null;
         Exception? closed = null;
         try
@@ -169,8 +169,8 @@ internal sealed class WholeImages(
     {
         _writing = null;
         // If this fails, the next commit tries again and reports it.
-        if (node.Abilities.Tables is { } tables)
-            thread.Background(() => node.Applier.Disk.WhileOpen(tables.EmptyLog), _ => null);
+        if (node.Abilities.EmptyLog is { } emptyLog)
+            thread.Background(() => node.Applier.Disk.WhileOpen(emptyLog), _ => null);
         if (failure is not null)
         {
             numbers.Delete(number);

@@ -128,7 +128,7 @@ internal sealed class Succession : ICaller
     public void Heard(Received received)
     {
         if (Newest > 1 && Ledger.Configuration.IsMember(received.From))
-            _stored[received.From] = received.StoredVersion;
+            _stored[received.From] = received.MachineReport;
     }
 
     /// <summary>

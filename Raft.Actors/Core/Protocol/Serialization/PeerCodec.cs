@@ -60,7 +60,7 @@ internal static class PeerCodec
         to.Number(38, envelope.LibraryLevel);
         to.Number(39, envelope.UtcMs);
         to.Number(40, (long)envelope.Shortage);
-        to.Number(45, envelope.StoredVersion);
+        to.Number(45, envelope.MachineReport);
         // The level of the first class is 0, which would not be written.
         foreach (var level in envelope.Classes ?? [])
             to.Number(46, level + 1);
@@ -122,7 +122,7 @@ internal static class PeerCodec
             History = history,
             Shards = shards,
             Shortage = (Memory.Shortage)shortage,
-            StoredVersion = stored,
+            MachineReport = stored,
             Classes = classes,
             HasApplied = applied,
             Failure = failure,

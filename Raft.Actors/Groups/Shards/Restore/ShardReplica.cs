@@ -133,7 +133,7 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
 
     private static string? WhyCannotOpen(IStateMachine? machine, int level) =>
         level > machine?.Level ? "the backup is from a later release of the application, so deploy that first"
-        : machine is RaftMachine { Versions: var versions } && level < versions.LevelOf(versions.Known[0])
+        : machine is IImmutableMachine { Versions: var versions } && level < versions.LevelOf(versions.Known[0])
             ? FormattableString.Invariant($"the backup is from before version {versions.Known[0]} of the state machine")
                 + ", and its release has no earlier class. Take a later backup, or deploy a release that can convert it"
         : null;

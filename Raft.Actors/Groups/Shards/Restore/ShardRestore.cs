@@ -19,7 +19,7 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
     /// <summary>What the operator must know or do after the planned restore, as sentences; or null.</summary>
     public string? NoteOn(Backup backup) =>
         _tables is not null ? _tables.Note
-        : ShardReplica.MachineOf(shard) is RaftMachine { Versions: var versions }
+        : ShardReplica.MachineOf(shard) is IImmutableMachine { Versions: var versions }
         && versions.VersionAt(backup.Configuration.Level) is var version && version < versions.Known[^1]
             ? FormattableString.Invariant($"The backup has version {version} of the state machine. ")
                 + "If a later one was active, activate it again: until then, the shard refuses its commands."
@@ -52,9 +52,9 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
             throw new InvalidDataException(
                 $"{shard.Settings.Node} has no replica with tables of {DefaultsFrom}. Name another shard in "
                 + "--defaults-from, or send the restore to a host of that one");
-        if (all.Select(one => one.Link.Tables).OfType<ITables>().FirstOrDefault() is not { } release)
+        if (all.Select(one => one.Link.Tables).OfType<TableEngine>().FirstOrDefault() is not { } release)
             return null;
-        var tables = backup.Inspect(release, catalogs);
+        var tables = release.Inspect(backup.OpenState(), catalogs);
         if (tables.Mismatch?.TrimEnd('.') is { } why)
             throw new InvalidDataException(
                 $"the running release would misread the backup, so take another one or change the release. {why}");
@@ -67,5 +67,6 @@ internal sealed class ShardRestore(RaftGroup shard, IReadOnlyCollection<NodeId> 
 
     private ShardRestoreDriver DriverOf(Backup backup, InspectedTables? tables = null) => new(
         shard.Link.Shard!, backup.Snapshot, OfflineNode.NewDisk(shard.Settings), without, again,
-        new ShardRestoreEffects(shard, tables is null ? backup.CopyImageTo : to => backup.CopyTablesTo(to, tables)));
+        new ShardRestoreEffects(
+            shard, tables is null ? backup.CopyImageTo : to => backup.CopyImageTo(to, tables.Copy)));
 }

@@ -150,7 +150,7 @@ internal sealed class EffectRunner(
         var handler = handlers.OfEffect(attempt.Effect.Kind)
             ?? throw new InvalidOperationException("the state machine has no handler for it");
         var read = handlers.Read(MessageKind.Effect, attempt.Effect.Effect, handler.Type);
-        var effect = read.Value ?? throw (handlers.Host is null
+        var effect = read.Value ?? throw (handlers.Stored is null
             ? read.UnreadableCommand()
             : new InvalidDataException(read.Problem));
         using var late = new CancellationTokenSource(handler.Timeout, client.Time);

@@ -180,7 +180,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             return known;
         var route = await connect().WaitAsync(cancel).ConfigureAwait(false);
         var own = await TypedCalls.JsonOf(route.Any(), cancel).ConfigureAwait(false);
-        var hasTables = route.Any().Link?.Tables is not null || Machine.IsAssignableTo(typeof(IDurableStateMachine));
+        var hasTables =
+            route.Any().Link?.Declared is not null || Machine.IsAssignableTo(typeof(IDurableStateMachine));
         return _connection = new Connection(route, new TypedCalls(TypedBytes.ForStorable(json ?? own, hasTables)));
     }
 

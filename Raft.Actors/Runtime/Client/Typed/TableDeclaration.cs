@@ -9,12 +9,12 @@ namespace Raft.Actors.Client;
 internal static class TableDeclaration
 {
     /// <summary>Whether a client must call <see cref="Send"/> first.</summary>
-    public static bool IsDue(RaftClient client) => client.Link?.Tables is { IsDeclared: false };
+    public static bool IsDue(RaftClient client) => client.Link?.Declared is { IsDeclared: false };
 
     /// <summary>Returns null if the catalog has the release, or else the outcome for the waiting command.</summary>
     public static async Task<CommandAnswer?> Send(RaftClient client, TimeSpan timeout, CancellationToken cancel)
     {
-        if (client.Link?.Tables is not { } tables)
+        if (client.Link?.Declared is not { } tables)
             return null;
         var answer = await client.Execute(tables.Declaration, timeout, cancel).ConfigureAwait(false);
         if (answer is CommandAnswer.Committed)

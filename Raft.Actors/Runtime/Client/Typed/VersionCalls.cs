@@ -94,7 +94,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
             ? RaftVersions.Read(value.Result) ?? new RaftVersions(1, 1, 1, [], [])
             : throw new RaftRequestException(outcome);
         // During a rolling upgrade the leader may not know the successor that this process has.
-        return group.Link is { Machine: { IsCompletedSuccessfully: true, Result: RaftMachine own }, Members: { } all }
+        return group.Link is { Machine.IsCompletedSuccessfully: true, Members: { } all }
+            && await group.Link.Machine.ConfigureAwait(false) is IImmutableMachine own
             && own.FirstVersion > told.Newest && own.Versions.LevelOf(own.FirstVersion) is var level
                 ? told with
                 {

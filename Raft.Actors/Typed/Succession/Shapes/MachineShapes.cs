@@ -58,6 +58,7 @@ internal static class MachineShapes
         var describer = new ShapeDescriber(handlers.Bytes.Format!);
         return handlers.All.Where(one => one.Kind != MessageKind.Query)
             .Select(one => describer.Of(one.Type, (one.Kind == MessageKind.Effect ? "effect " : "command ") + one.Name))
-            .Prepend(describer.Of(handlers.State, "state")).Select(shape => shape with { Since = version.Number });
+            .Prepend(describer.Of(version.Core.StateType, "state"))
+            .Select(shape => shape with { Since = version.Number });
     }
 }

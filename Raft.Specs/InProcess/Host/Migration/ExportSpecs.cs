@@ -6,7 +6,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Specs.Pure.Stores.Tables;
+using Raft.Specs.Pure.Tables;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.Host.Migration;

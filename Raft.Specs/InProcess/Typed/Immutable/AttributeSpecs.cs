@@ -60,7 +60,8 @@ public sealed class AttributeSpecs
     [InlineData(typeof(Extended), "Use RaftMap")]
     public void What_would_lose_data_is_refused_at_startup(Type type, string problem) => Assert.Contains(
         problem,
-        Assert.Throws<InvalidOperationException>(() => new Handlers(TypedBytes.ForStorable(null), type)).Message);
+        Assert.Throws<InvalidOperationException>(
+            () => new Handlers(TypedBytes.ForStorable(null)).AddState(type)).Message);
 
     private static T Read<T>(string json) =>
         Assert.IsType<T>(JsonFormat.OfStorable(null).Read("", Encoding.UTF8.GetBytes(json), typeof(T)).Value);

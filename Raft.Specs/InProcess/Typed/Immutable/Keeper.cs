@@ -21,7 +21,7 @@ internal static class Keeper
     public static T RoundTrip<T>(T value, JsonSerializerOptions? json = null)
         where T : class
     {
-        IObjectMachine machine = new Keeper<T>(value, json);
+        IMemoryMachine machine = new Keeper<T>(value, json);
         machine.Restore(ImageOf(machine));
         Assert.NotSame(value, machine.State);
         return (T)machine.State;

@@ -68,7 +68,7 @@ public sealed partial class MutableStateSpecs
     public void A_large_state_is_streamed_in_the_bytes_of_a_small_one()
     {
         var state = Enumerable.Range(0, 30_000).ToDictionary(key => $"{key}", key => new List<string> { new('x', 99) });
-        IObjectMachine machine = new Holder<Dictionary<string, List<string>>>(state);
+        IMemoryMachine machine = new Holder<Dictionary<string, List<string>>>(state);
         using var image = new MemoryStream();
 
         machine.Capture().WriteTo(image);

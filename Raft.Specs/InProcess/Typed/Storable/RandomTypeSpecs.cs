@@ -31,7 +31,7 @@ public sealed class RandomTypeSpecs
         try
         {
             var keeper = typeof(Keeper<>).MakeGenericType(type);
-            var machine = (IObjectMachine)Activator.CreateInstance(keeper, value, null)!;
+            var machine = (IMemoryMachine)Activator.CreateInstance(keeper, value, null)!;
             machine.Restore(Keeper.ImageOf(machine));
             Assert.True(RandomObjects.Print(value) == RandomObjects.Print(machine.State), $"It has changed: {source}");
             return true;

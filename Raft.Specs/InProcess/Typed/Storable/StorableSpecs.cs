@@ -51,7 +51,7 @@ public sealed class StorableSpecs
     public void Any_other_type_is_refused_with_its_path_and_the_remedy(Type type, string problem, string remedy)
     {
         var refused = Assert.Throws<InvalidOperationException>(
-            () => new Handlers(TypedBytes.ForStorable(null), typeof(Box<>).MakeGenericType(type)));
+            () => new Handlers(TypedBytes.ForStorable(null)).AddState(typeof(Box<>).MakeGenericType(type)));
 
         Assert.Contains(problem, refused.Message);
         Assert.Contains(remedy, refused.Message);
@@ -78,7 +78,7 @@ public sealed class StorableSpecs
     public void Bytes_are_keys_and_read_what_a_TypedMachine_has_stored_as_an_array()
     {
         var image = TypedBytes.ForJson(null).WriteJson(new byte[][] { [2], [1, 9], [] }, typeof(byte[][]), default);
-        IObjectMachine machine = new Keeper<RaftSet<RaftBytes>>([]);
+        IMemoryMachine machine = new Keeper<RaftSet<RaftBytes>>([]);
 
         machine.Restore(new MemoryStream(image.ToArray()));
 
@@ -108,7 +108,7 @@ public sealed class StorableSpecs
     [Fact]
     public void A_new_collection_is_empty_in_an_old_snapshot()
     {
-        IObjectMachine next = new Keeper<Grown>(new(0));
+        IMemoryMachine next = new Keeper<Grown>(new(0));
 
         next.Restore(ImageOf(new Keeper<Box<int>>(new(7))));
 

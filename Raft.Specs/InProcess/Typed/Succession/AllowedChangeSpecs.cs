@@ -27,7 +27,7 @@ public sealed class AllowedChangeSpecs
         Func<RaftMachine> old, Func<RaftMachine> next, IAnyRaftCommand command, string hocon)
     {
         using var rollout = new Rollout(old, hocon: hocon);
-        var bytes = old().Core.Handlers.WriteCommand(command);
+        var bytes = old().Handlers.WriteCommand(command);
         foreach (var release in new[] { next, old })
         {
             foreach (var node in rollout.Nodes)

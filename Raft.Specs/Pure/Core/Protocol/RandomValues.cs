@@ -21,7 +21,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             LibraryLevel = s.Random.Next(3),
             UtcMs = s.Number(),
             Shards = s.Random.Next(40),
-            StoredVersion = s.Random.Next(5),
+            MachineReport = s.Random.Next(5),
             Classes = s.Coin() ? [0, 1002 + s.Random.Next(5)] : null,
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },

@@ -1,5 +1,5 @@
 using Raft.Actors.Machines;
-using Raft.Specs.Pure.Stores.Tables;
+using Raft.Specs.Pure.Tables;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Security;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
 using Raft.Actors.Memory;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;

@@ -1,0 +1,112 @@
+namespace Raft.Actors.Machines;
+
+/// <summary>How a node's release relates to the catalog of its tables.</summary>
+internal enum TableFit
+{
+    /// <summary>The catalog has all that the release declares.</summary>
+    Fits,
+
+    /// <summary>The release adds something, which the catalog must get before the node uses it.</summary>
+    Undeclared,
+
+    /// <summary>The release would misread the data.</summary>
+    Incompatible,
+}
+
+/// <summary>A stored shape, and that of this release.</summary>
+internal sealed class ShapePair(Shape stored, Shape own)
+{
+    public Shape Stored => stored;
+
+    public Shape Own => own;
+
+    /// <summary>
+    /// Whether the release has all stored names, so that it can read and write complete JSON as it is.
+    /// </summary>
+    public bool KnowsAll { get; } = Agree(stored, own, comparesDefaults: false);
+
+    /// <summary>Whether it also has the catalog's defaults, so that it can read incomplete JSON as it is.</summary>
+    public bool IsSame { get; } = Agree(stored, own, comparesDefaults: true);
+
+    private static bool Agree(Shape stored, Shape? own, bool comparesDefaults) =>
+        own is not null && stored.HasTypeOf(own) && (!comparesDefaults || stored.Default == own.Default)
+        && stored.Parts.Index().All(part => Agree(
+            part.Item,
+            stored.Kind == ShapeKind.Collection ? own.Parts[part.Index] : own.Find(part.Item.Name, part.Item.IsChoice),
+            comparesDefaults));
+}
+
+/// <summary>A table with all that its reads and writes look up.</summary>
+/// <param name="Stored">The table.</param>
+/// <param name="Key">The shapes of its keys. If the release lacks the table, both are the stored one.</param>
+/// <param name="Row">The same for its rows.</param>
+/// <param name="Indexes">Its indexes, each with the shapes of its properties.</param>
+internal sealed record BoundTable(
+    StoredTable Stored, ShapePair Key, ShapePair Row, (TableIndex Index, Shape[] Columns)[] Indexes)
+{
+    /// <summary>The JSON of a row with exactly the properties that the catalog has now.</summary>
+    public ReadOnlyMemory<byte> Complete(TableRow row) =>
+        row.Revision >= Stored.Revision ? row.Json : StoredJson.Complete(row.Json, Row.Stored, row.Revision);
+}
+
+/// <summary>One revision of the catalog, as this release sees it. It is immutable.</summary>
+internal sealed class CatalogBinding
+{
+    private readonly Dictionary<string, BoundTable> _tables = [];
+    private readonly Dictionary<(MessageKind, string), ShapePair> _messages = [];
+
+    public CatalogBinding(TableCatalog catalog, TableSchema schema)
+    {
+        (Catalog, Schema) = (catalog, schema);
+        (Declared, Mismatch) = CatalogMerge.Of(catalog, schema);
+        Fit = Mismatch is not null ? TableFit.Incompatible
+            : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
+        Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
+        foreach (var table in catalog.Tables)
+        {
+            var stored = catalog.Root.Find(table.Name)!;
+            var own = schema.Root.Find(table.Name) ?? stored;
+            var indexes = catalog.Indexes.Where(index => index.Table == table.Name)
+                .Select(index => (index, index.Columns.Select(name => TableCatalog.ColumnOf(stored, name)!).ToArray()));
+            _tables[table.Name] = new(table, Pair(0), Pair(1), [.. indexes]);
+
+            ShapePair Pair(int part) => new(stored.Parts[part] with { Name = table.Name }, own.Parts[part]);
+        }
+
+        foreach (var (kind, own) in Enum.GetValues<MessageKind>().SelectMany(_ => schema.Root.Parts, ValueTuple.Create))
+        {
+            var group = TableSchema.GroupOf(own);
+            if (group == TableSchema.NameOf(kind, "") && catalog.Root.Find(own.Name) is { } stored)
+                _messages[(kind, own.Name[group.Length..])] = new(stored, own);
+        }
+    }
+
+    public TableCatalog Catalog { get; }
+
+    public TableSchema Schema { get; }
+
+    /// <summary>The catalog with the additions of this release.</summary>
+    public TableCatalog Declared { get; }
+
+    public TableFit Fit { get; }
+
+    /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
+    public string? Mismatch { get; }
+
+    /// <summary>What a compatible release would change in an older backup, with the remedy; or null.</summary>
+    public string? Warning { get; }
+
+    public BoundTable this[string table] => _tables[table];
+
+    /// <summary>The shapes of a message that this release handles.</summary>
+    public ShapePair this[MessageKind kind, string name] => _messages[(kind, name)];
+
+    /// <exception cref="CommandFailedException">This release must run no handler.</exception>
+    public void CheckFits()
+    {
+        if (Fit != TableFit.Fits)
+            throw TableFailure.NotNow(Mismatch is null
+                ? "the catalog of the tables does not have this node's release yet"
+                : $"this node's release would misread the tables: {Mismatch}");
+    }
+}

@@ -1,0 +1,246 @@
+using System.Collections.Concurrent;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>The <see cref="RaftOnceAttribute"/> of a command: the stored name of its property, and its time.</summary>
+internal sealed record OnceKey(string Property, long KeepMs);
+
+/// <summary>The code of a fill.</summary>
+internal sealed record TableFill(
+    TableAccess Table, string Column, FieldInfo Field, Func<object, object, object?> Value, bool Overwrites);
+
+/// <summary>Collects and checks what the constructor of a <see cref="RaftTableMachine"/> declares.</summary>
+internal sealed class TableRelease(Handlers handlers)
+{
+    private const int MaxNameLength = 64, MaxOnceHours = 10 * 366 * 24;
+
+    private const string KeyRule = $"{KeyOrder.Rule}, without a JsonConverter or [Flags]";
+
+    // Each node, shard and repair creates a machine, and describing a type runs its constructors.
+    private static readonly ConditionalWeakTable<JsonFormat, ConcurrentDictionary<Type, Shape>> Shapes = [];
+
+    private readonly List<Shape> _tables = [];
+    private readonly List<TableIndex> _indexes = [];
+    private readonly List<string> _unrelated = [];
+    private readonly List<TableStep> _steps = [];
+    private readonly Dictionary<string, object?> _firstDefaults = [];
+
+    public Handlers Handlers => handlers;
+
+    public JsonFormat Format => handlers.Bytes.Format!;
+
+    /// <summary>The idempotency keys, by the names of their commands.</summary>
+    public Dictionary<string, OnceKey> OnceKeys { get; } = [];
+
+    public Dictionary<(int Version, string Path), TableFill> Fills { get; } = [];
+
+    /// <summary>The shape of a type in this release. It is thread-safe.</summary>
+    public Shape ShapeOf(Type type) => Shapes.GetOrCreateValue(Format)
+        .GetOrAdd(type, static (one, format) => new ShapeDescriber(format, isForCatalog: true).Of(one), Format);
+
+    public TableAccess AddTable(string name, Type key, Type row)
+    {
+        handlers.CheckIsOpen();
+        Require(
+            name is { Length: > 0 and <= MaxNameLength }
+                && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'),
+            $"The name of the table '{name}' must have 1 to {MaxNameLength} ASCII letters, digits, '-' or '_'");
+        Require(
+            !_tables.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)),
+            $"There is a table '{name}' already");
+        var table = new Shape(
+            name, ShapeKind.Collection, Shape.Map,
+            [Checked(key, $"A key of {name}"), Checked(row, $"A row of {name}")]);
+        Require(IsKey(table.Parts[0]), $"{TypeNames.Show(key)} cannot be the key of {name}. {KeyRule}");
+        Require(
+            !HasSwappableTuple(row),
+            $"The rows of {name} are tuples whose elements a later release could swap unnoticed. Use a record");
+        if (IndexedMembers.ProblemOf(row) is { } problem)
+            throw new InvalidOperationException(problem);
+        var indexes = IndexedMembers.Of(row).ToDictionary(
+            index => index.Name, index => new TableIndex(name, [.. index.Members.Select(Indexed)], index.IsUnique));
+        _tables.Add(table);
+        _indexes.AddRange(indexes.Values);
+        return new TableAccess(this, table, key, row, indexes);
+
+        string Indexed(StoredMember member) => ColumnOf(table, member) is { } column && IsKey(column)
+            ? column.Name
+            : throw new InvalidOperationException($"{row.Name}.{member.Declared.Name} cannot have an index. {KeyRule}");
+    }
+
+    public void AddUnrelated(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        handlers.CheckIsOpen();
+        _unrelated.Add(path);
+    }
+
+    public void AddFirstDefault(string path, object? value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        handlers.CheckIsOpen();
+        Require(_firstDefaults.TryAdd(path, value), $"The constructor has FirstDefault(\"{path}\") twice");
+    }
+
+    public void AddStep(TableStep step)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(step.Path);
+        handlers.CheckIsOpen();
+        Require(!_steps.Exists(other => $"{other}" == $"{step}"), $"The constructor has {step} twice");
+        _steps.Add(step);
+    }
+
+    public void AddFill(
+        int version, TableAccess table, LambdaExpression property, Func<object, object, object?> value, bool overwrite)
+    {
+        var name = IndexedMembers.NameOf([property]);
+        var member = StoredRecord.Of(table.RowType).Members.FirstOrDefault(one => one.Declared.Name == name);
+        if (member is null || ColumnOf(table.Shape, member) is not { Default: not null } column)
+            throw new InvalidOperationException(
+                $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null. "
+                + "For a property of a nested record, fill the one that contains it");
+        AddStep(new(version, StepKind.Fill, column.PathIn(table.Name)));
+        Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value, overwrite);
+    }
+
+    /// <summary>The shape of a type, with a value as its default.</summary>
+    public Shape DescribeValue(object? value, Type type, string place)
+    {
+        using var culture = InvariantScope.Begin();
+        return Checked(type, place) with { Default = Encoding.UTF8.GetString(Format.WriteValue(value!, type)) };
+    }
+
+    /// <summary>The constructor has ended.</summary>
+    /// <param name="oldest">See <see cref="TableSchema.Oldest"/>.</param>
+    public TableSchema Close(int oldest)
+    {
+        var root = TableCatalog.Empty.Root with { Parts = [.. _tables, .. handlers.All.Select(Describe)] };
+        var versions = _steps.Select(step => step.Version).Distinct().Order().ToList();
+        Require(
+            versions.SequenceEqual(Enumerable.Range(oldest + 1, versions.Count)),
+            $"The versions of drops and fills must count up from {oldest + 1}. If you have deleted those of a version, "
+            + "write Succeeds(thatVersion)");
+        var paths = root.WithPaths().Select(part => part.Path).ToHashSet();
+        _tables.ForEach(CheckUniqueMarks);
+        foreach (var path in _unrelated)
+            Require(
+                !paths.Contains(path),
+                $"Unrelated(\"{path}\") names what this release declares, so it would hide a rename. Remove the line");
+        foreach (var step in _steps.Where(step => step.Kind == StepKind.Drop))
+            Require(
+                !paths.Contains(step.Path),
+                $"{step} names what this release still declares. Remove that. To use the name again, activate the drop "
+                + $"first, and then replace its line with Succeeds({step.Version})");
+        return new(
+            root, [.. _indexes],
+            [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
+            [.. _unrelated], oldest, [.. _steps.OrderBy(step => step.Version)])
+        {
+            FirstDefaults = FirstDefaults.Of(_firstDefaults, root, Format),
+        };
+    }
+
+    private static void Require(bool holds, string problem)
+    {
+        if (!holds)
+            throw new InvalidOperationException(problem);
+    }
+
+    private static IEnumerable<Type> RecordsIn(Shape shape) => shape.Flatten()
+        .Where(part => part.Kind is ShapeKind.Record or ShapeKind.Subclass).Select(part => part.Source!).Distinct();
+
+    // Only a property keeps the names of a tuple's elements at runtime.
+    private static bool HasSwappableTuple(Type row) =>
+        (row.IsAssignableTo(typeof(ITuple)) && row.GenericTypeArguments.CountBy(type => type).Any(one => one.Value > 1))
+        || row.GenericTypeArguments.Any(HasSwappableTuple);
+
+    private static bool IsKey(Shape shape) =>
+        KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape) && !shape.Flatten().Any(HasAliases);
+
+    // Which of two names of one number gets written can change with the next member.
+    private static bool HasAliases(Shape shape) =>
+        shape.Kind == ShapeKind.Enum && Enum.GetNames(shape.Source!).Length != shape.Parts.Length;
+
+    private static Shape? ColumnOf(Shape table, StoredMember member) => TableCatalog.VariantsOf(table)
+        .SelectMany(variant => variant.Parts).FirstOrDefault(part => part.CodeName == member.Declared.Name);
+
+    private Shape Describe(HandledType message)
+    {
+        var shape = Checked(message.Type, message.Type.Name);
+        CheckUnversioned(message.Reply, $"{message.Type.Name}'s reply", isReply: true);
+        if (message.Kind == MessageKind.Command)
+            AddOnceKey(message, shape);
+        Require(
+            message.Kind != MessageKind.Effect || message.Type.IsAssignableTo(typeof(IAnyRaftCommand))
+                || !MemberMarks.Of<RaftOnceAttribute>(message.Type).Any(),
+            $"[RaftOnce] would not protect the effect {message.Type.Name}, which can run twice. Remove it, and pass "
+            + "the effect's id to the service that it calls");
+        return shape with { Name = TableSchema.NameOf(message.Kind, message.Name) };
+    }
+
+    private void AddOnceKey(HandledType message, Shape shape)
+    {
+        foreach (var (name, once) in MemberMarks.WithInterfaces<RaftOnceAttribute>(message.Type).Reverse()
+            .DistinctBy(one => one.On, StringComparer.OrdinalIgnoreCase))
+        {
+            var (place, member) = ($"{message.Type.Name}.{name}", MemberMarks.MemberOf(message.Type, name!));
+            Require(member is not null, $"{place} cannot have [RaftOnce], because it is no stored property");
+            var key = shape.Parts.FirstOrDefault(part => part.CodeName == member!.Declared.Name);
+            Require(key is not null && IsKey(key), $"{place} cannot have [RaftOnce]. {KeyRule}");
+            Require(key!.Default is null or "null", $"{place} has [RaftOnce], so its default can only be null");
+            Require(once.Hours is > 0 and <= MaxOnceHours, $"The Hours of {place} must be positive, up to ten years");
+            Require(
+                OnceKeys.TryAdd(message.Name, new(key.Name, (long)(once.Hours * TimeSpan.MillisecondsPerHour))),
+                $"{message.Type.Name} can have only one [RaftOnce]. Use a tuple for a key of several values");
+        }
+
+        foreach (var nested in OnceKeys.ContainsKey(message.Name) ? [] : RecordsIn(shape))
+            Require(
+                !MemberMarks.WithInterfaces<RaftOnceAttribute>(nested).Any(),
+                $"The [RaftOnce] in {nested.Name} would not protect {message.Type.Name}. Mark a property of that "
+                + "command itself");
+    }
+
+    /// <summary>A unique index must never be ignored. Another table's row may be copied into this one.</summary>
+    private void CheckUniqueMarks(Shape table)
+    {
+        var rows = _tables.Select(one => one.Parts[1].Source!).ToList();
+        foreach (var type in RecordsIn(table))
+        {
+            var own = table.Parts[1].Source!;
+            var enforced = (type.IsAssignableTo(own) ? [own] : rows.Where(type.IsAssignableTo))
+                .SelectMany(MemberMarks.Of<RaftIndexAttribute>);
+            Require(
+                !Unique(MemberMarks.WithInterfaces<RaftIndexAttribute>(type)).Except(Unique(enforced)).Any(),
+                $"The table {table.Name} would ignore a unique [RaftIndex] of {type.Name}. Only the properties of "
+                + $"{own.Name} itself can have an index: declare it there, or remove it");
+        }
+
+        static IEnumerable<string> Unique(IEnumerable<(string? On, RaftIndexAttribute Mark)> marks) =>
+            marks.Where(one => one.Mark.Unique).Select(one => one.On ?? string.Join(',', one.Mark.Properties));
+    }
+
+    private Shape Checked(Type type, string place)
+    {
+        CheckUnversioned(type, place, isReply: false);
+        var shape = ShapeOf(type);
+        Require(
+            shape.Flatten().All(part => part.Type != ShapeDescriber.TooLarge),
+            $"{place} has too many nested properties for a catalog. Split it into several tables");
+        foreach (var choice in shape.Flatten().Where(HasAliases).Select(part => part.Source!))
+            Require(
+                ValueComparer.IsOfDotNet(choice),
+                $"{place} has the enum {choice.Name}, which has two names for one number. Either could be stored, and "
+                + "get another meaning later. Make one of them a constant outside of the enum");
+        return shape;
+    }
+
+    // A property with [Since] is not written while it has its default, so its meaning would depend on the code.
+    private void CheckUnversioned(Type type, string place, bool isReply) => Require(
+        handlers.Check(type, place, isReply) == 1,
+        $"{place} has a [Since] or a Version, which a RaftTableMachine does not use. Remove it");
+}

@@ -1,0 +1,248 @@
+using System.Linq.Expressions;
+using System.Text.Json;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>Turns the objects of a <see cref="RaftTable{TKey, TRow}"/> into stored rows, and back.</summary>
+/// <param name="release">The release that declares the table.</param>
+/// <param name="shape">The table's shape in that release.</param>
+/// <param name="keyType">The type of its keys.</param>
+/// <param name="rowType">The type of its rows.</param>
+/// <param name="indexes">Its indexes, by <see cref="DeclaredIndex.Name"/>.</param>
+internal sealed class TableAccess(
+    TableRelease release, Shape shape, Type keyType, Type rowType, Dictionary<string, TableIndex> indexes)
+{
+    private readonly bool _hasEnumKey = KeyOrder.HasEnum(keyType);
+
+    public string Name => shape.Name;
+
+    public Shape Shape => shape;
+
+    public Type RowType => rowType;
+
+    /// <summary>The transaction of the handler that runs on this thread.</summary>
+    public TableTransaction Current => TableScope.TablesOf(release.Handlers)
+        ?? throw new InvalidOperationException(
+            $"Only the handler of a command or a query can use the table {Name}, and only on its own thread. Put what "
+            + "an effect needs into its record");
+
+    public long Count() => Current.SizeOf(Current.Binding[Name].Stored).Rows;
+
+    public bool Contains(object key) => Find(Current, key).Old is not null;
+
+    public object? Get(object key) => Find(Current, key).Old is { } found ? RowIn(Current, found) : null;
+
+    public void Set(object key, object row)
+    {
+        ArgumentNullException.ThrowIfNull(row);
+        var tables = ToChange();
+        var ((name, old), json) = (Find(tables, key), release.Format.WriteValue(key, keyType));
+        if (name.Name.Length - tables.Binding[Name].Stored.Prefix.Length > TableLimits.KeyBytes)
+            throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
+        if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
+            throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
+        Write(tables, name, json, old, row);
+        tables.Writes(shape);
+
+        UnfilledIn(tables)?.Add(this, name, old);
+    }
+
+    public bool Remove(object key)
+    {
+        var tables = ToChange();
+        if (Find(tables, key) is not (var name, { } old))
+            return false;
+        var table = tables.Binding[Name];
+        if (!table.Row.KnowsAll)
+            Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
+        tables.Replace(table, name, old, null);
+        UnfilledIn(tables)?.Add(this, name, old);
+        return true;
+    }
+
+    public TableScan Seek(LambdaExpression[] property)
+    {
+        var (tables, table) = (Current, Current.Binding[Name]);
+        if (property.Length == 0)
+            return new(this, tables, table.Stored.Prefix, []);
+        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property))
+            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property), nameof(property));
+
+        // An index that becomes unique is built anew, and the old one has the same order.
+        var index = table.Indexes.Select(one => one.Index).Where(one => one.Columns.SequenceEqual(wanted.Columns))
+            .MinBy(one => (tables.BuildOf(one) is not null, one.Name != wanted.Name))!;
+        return tables.BuildOf(index) is not { } build
+            ? new(this, tables, KeyBytes.PrefixOf(index.Id), index.Columns)
+            : throw tables.Fail(TableFailure.NotNow(build.IsStuck
+                ? $"the index {index.Name} could not be built: see raft status"
+                : $"the index {index.Name} is being built: {build.RowsDone} of {Count()} rows are done"));
+    }
+
+    /// <summary>The <see cref="KeyBytes"/> of a bound.</summary>
+    /// <param name="bound">The bound.</param>
+    /// <param name="own">The shape of what it is compared with. A property can give an enum other names.</param>
+    public ReadOnlySpan<byte> BytesOf(object? bound, Shape own) =>
+        WriteBound(new CompactWriter(), bound, own).Written.Span;
+
+    public object KeyIn(TableTransaction tables, Row row) =>
+        Read(tables, TableRow.Of(row).Key, tables.Binding[Name].Key, keyType);
+
+    public object RowIn(TableTransaction tables, Row row)
+    {
+        var table = tables.Binding[Name];
+        UnfilledIn(tables)?.Read(this, row);
+        return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
+    }
+
+    /// <summary>
+    /// Computes a property of a row. A value that it has may be out of date, because an earlier release has changed the
+    /// rest of the row. Only the user knows which of the two is right, so a difference stops the fill.
+    /// </summary>
+    public void Fill(TableTransaction tables, Row old, TableFill fill)
+    {
+        using var readOnly = new TableScope(release.Handlers, tables, PendingWork.Empty, null);
+        try
+        {
+            var (row, input) = (RowIn(tables, old), RowIn(tables, old));
+            fill.Field.SetValue(row, fill.Value(KeyIn(tables, old), input));
+            if (fill.Overwrites && !StoredJson.AreEqual(Parsed(row), Parsed(FilledAgain(row))))
+                throw tables.Fail(new(
+                    $"the fill of {Name}.{fill.Column} changes its own result, and a row can be filled twice. Compute "
+                    + $"the value from other properties. For a random value, return row.{fill.Column} ?? …, and to "
+                    + $"leave the rows as they are, return row.{fill.Column}"));
+            if (MayFill(tables, old, fill))
+                Write(tables, old, TableRow.Of(old).Key, old, row);
+            else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))
+                throw tables.Fail(new(
+                    $"{Name}.{fill.Column} has another value than its fill computes. To keep such values, return them "
+                    + "from the fill. To replace them, pass overwrite: true"));
+        }
+        catch (Exception broken)
+        {
+            throw tables.Fail(new($"the fill of {Name}.{fill.Column} threw {broken.GetType().Name}: {broken.Message}"));
+        }
+
+        object FilledAgain(object row)
+        {
+            var again = RowIn(tables, old);
+            fill.Field.SetValue(again, fill.Value(KeyIn(tables, old), row));
+            return again;
+        }
+
+        JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
+    }
+
+    public bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
+        tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
+
+    private static ReadOnlyMemory<byte> Project(
+        TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string>? onHidden = null)
+    {
+        try
+        {
+            return StoredJson.Project(complete, shapes, onHidden).Json;
+        }
+        catch (CommandFailedException unknown)
+        {
+            throw tables.Fail(unknown);
+        }
+    }
+
+    /// <summary>Refuses a null where none is declared, unless another release has stored one in this row.</summary>
+    private byte[] JsonOf(TableTransaction tables, Row? old, object row)
+    {
+        try
+        {
+            return release.Format.WriteValue(row, rowType);
+        }
+        catch (ArgumentException) when (old is not null)
+        {
+            return release.Format.WriteValue(row, rowType, refusesNull: !HasUndeclaredNull(RowIn(tables, old)));
+        }
+    }
+
+    private bool HasUndeclaredNull(object row)
+    {
+        try
+        {
+            release.Format.WriteValue(row, rowType);
+            return false;
+        }
+        catch (ArgumentException)
+        {
+            return true;
+        }
+    }
+
+    private CompactWriter WriteBound(CompactWriter to, object? value, Shape own)
+    {
+        if (value is null)
+            return to.Byte(KeyBytes.Null);
+        if (own.Kind == ShapeKind.Atom)
+            return to.Key(StoredJson.Parse(release.Format.WriteValue(value, own.Source!)), own);
+        to.Byte(KeyBytes.NotNull);
+        if (own.Kind == ShapeKind.Enum)
+            return to.Characters(own.Parts.FirstOrDefault(one => one.CodeName == $"{value}")?.Name ?? $"{value}")
+                .Byte(0);
+        foreach (var (member, part) in StoredRecord.Of(value.GetType()).Members.Zip(own.Parts))
+            WriteBound(to, member.Field.GetValue(value), part);
+        return to;
+    }
+
+    private UnfilledRows? UnfilledIn(TableTransaction tables) =>
+        TableJob.RunningFill(tables.Jobs) is null ? null : tables.Unfilled ??= new(release, tables);
+
+    private TableTransaction ToChange()
+    {
+        var tables = Current;
+        HandlerScope.ToChange(release.Handlers);
+        return tables;
+    }
+
+    private (Row Key, Row? Old) Find(TableTransaction tables, object key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var table = tables.Binding[Name];
+        var name = new CompactWriter(24).Raw(table.Stored.Prefix);
+        if (name.UsualKey(key, table.Key.Stored) is null)
+            name.Key(StoredJson.Parse(release.Format.WriteValue(key, keyType)), table.Key.Stored);
+        var wanted = Row.Key(TableHead.Data, name.Written);
+        return (wanted, tables.Charge(tables.Rows.Find(wanted)));
+    }
+
+    private object Read(TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Type type)
+    {
+        var (value, problem) =
+            release.Format.Read("", shapes.KnowsAll ? complete : Project(tables, complete, shapes), type);
+        return value
+            ?? throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
+    }
+
+    private void Write(TableTransaction tables, Row name, ReadOnlyMemory<byte> key, Row? old, object row)
+    {
+        var (table, format) = (tables.Binding[Name], release.Format);
+        ReadOnlyMemory<byte> json = JsonOf(tables, old, row);
+        try
+        {
+            if (format.HasConverter(rowType) && format.Read("", json, rowType) is var (copy, problem)
+                && (copy is null ? problem : ValueComparer.OfMessage(row, copy)) is { } difference)
+                throw new CommandFailedException($"a row of {Name} does not read back as it was written: {difference}");
+            if (!table.Row.KnowsAll)
+                json = old is null
+                    ? StoredJson.Complete(json, table.Row.Stored, StoredJson.Present)
+                    : StoredJson.Carry(json, table.Complete(TableRow.Of(old)), table.Row);
+            if (json.Length > TableLimits.RowBytes)
+                throw new CommandFailedException(
+                    $"a row of {Name} has {json.Length} bytes, and the limit is {TableLimits.RowBytes}. Move its "
+                    + "collections into a table of their own");
+            tables.Replace(table, name, old, new(tables.Catalog.Revision, key, json));
+        }
+        catch (Exception broken)
+        {
+            // The row may be in some of its indexes already.
+            throw tables.Fail(
+                broken as CommandFailedException ?? new($"a row of {Name} cannot be set: {broken.Message}"));
+        }
+    }
+}

@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The tables during one entry or one query, as JSON. It keeps their indexes and sizes by the catalog alone. A handler
+/// finds it in its <see cref="TableScope"/>.
+/// </summary>
+internal sealed class TableTransaction(RowTransaction rows, TableState before)
+{
+    /// <summary>The tables and messages that the present handler has written.</summary>
+    private readonly List<Shape> _written = [];
+
+    /// <summary>The types of the records with hidden values that it has removed, and a path for each.</summary>
+    private Dictionary<Type, string>? _removedHidden;
+
+    private long _readRows, _readBytes;
+
+    public RowTransaction Rows => rows;
+
+    public TableState Before { get; } = before;
+
+    public CatalogBinding Binding { get; private set; } = before.Binding;
+
+    public TableCatalog Catalog => Binding.Catalog;
+
+    public ImmutableArray<TableJob> Jobs { get; private set; } = before.Jobs;
+
+    public int MaxResultBytes { get; init; } = int.MaxValue;
+
+    /// <inheritdoc cref="TableEngine.RowsOfAChore"/>
+    public int RowsOfAChore { get; init; }
+
+    /// <summary>Whether it may read any number of rows.</summary>
+    public bool IsInBackground { get; init; }
+
+    /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
+    public CommandFailedException? Obstacle { get; private set; }
+
+    /// <summary>What the present handler has read and set during a fill, or null.</summary>
+    public UnfilledRows? Unfilled { get; set; }
+
+    /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
+    public void Writes(Shape own)
+    {
+        if (_written.Contains<Shape>(own, ReferenceEqualityComparer.Instance))
+            return;
+        _written.Add(own);
+        if (_removedHidden is not null)
+            RefuseMoves();
+    }
+
+    /// <summary>The handler removes a row in which a record has a hidden value.</summary>
+    public void RemovesHidden(Type record, string path)
+    {
+        if ((_removedHidden ??= []).TryAdd(record, path))
+            RefuseMoves();
+    }
+
+    /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
+    public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
+
+    /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
+    public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);
+
+    public void ThrowIfFailed()
+    {
+        rows.ThrowIfDiskFailed();
+        if (Obstacle is not null)
+            throw Obstacle;
+    }
+
+    /// <summary>Undoes a handler. A temporary obstacle stays, because it decides the outcome of the entry.</summary>
+    public void RollBack(RowChanges savepoint)
+    {
+        (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
+        Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
+        _written.Clear();
+        (_removedHidden, Unfilled) = (null, null);
+    }
+
+    /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>
+    public Row? Charge(Row? row)
+    {
+        (_readRows, _readBytes) = (_readRows + 1, _readBytes + (row?.Value.Length ?? 0));
+        return IsInBackground || (_readRows <= TableLimits.ReadRows && _readBytes <= TableLimits.ReadBytes)
+            ? row
+            : throw Fail(new(
+                $"the handler reads more than {TableLimits.ReadRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
+                + "index or pages, or register a query with inBackground: true"));
+    }
+
+    /// <summary>Fails if the result would be too large with some more bytes.</summary>
+    public void CheckSize(long more = 0)
+    {
+        if (rows.Changes.Bytes + more > MaxResultBytes)
+            throw Fail(new(
+                $"the rows, timers, effects and reply of the command have more than {MaxResultBytes} bytes "
+                + "(raft.max-command-size). Split the work into several commands"));
+    }
+
+    public (long Rows, long Bytes) SizeOf(StoredTable table)
+    {
+        var from = new CompactReader(rows.Find(MetaRows.Key(MetaKind.Size, table.Id))?.Value ?? default);
+        return (from.Number(), from.Number());
+    }
+
+    /// <summary>The job of an index that is not ready, or null.</summary>
+    public TableJob? BuildOf(TableIndex index) => Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id);
+
+    /// <summary>Adds, replaces or removes a row.</summary>
+    /// <param name="table">Its table.</param>
+    /// <param name="key">Its key in <see cref="TableHead.Data"/>.</param>
+    /// <param name="old">The row that has this key now, or null.</param>
+    /// <param name="next">The new one, whose JSON is complete; or null.</param>
+    public void Replace(BoundTable table, Row key, Row? old, TableRow? next)
+    {
+        if (table.Indexes.Length > 0)
+            new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
+        var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
+        rows.Put(row);
+        if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
+        {
+            var (count, bytes) = SizeOf(table.Stored);
+            count += old is null ? 1 : next is null ? -1 : 0;
+            rows.Put(MetaRows.Key(MetaKind.Size, table.Stored.Id)
+                .With(new CompactWriter(16).Number(count).Number(bytes + growth).Written));
+        }
+
+        CheckSize();
+    }
+
+    public void SetJobs(IEnumerable<TableJob> jobs)
+    {
+        Jobs = [.. jobs];
+        rows.Put(MetaRows.Key(MetaKind.Jobs).With(TableJob.WriteAll(Jobs)));
+    }
+
+    /// <summary>Replaces the catalog. New indexes begin their builds, and what is gone is erased.</summary>
+    public void SetCatalog(TableCatalog next)
+    {
+        var old = Catalog;
+        if (ReferenceEquals(old, next))
+            return;
+        Binding = new(next, Binding.Schema);
+        rows.Put(MetaRows.Key(MetaKind.Catalog).With(next.Write()));
+        var tables = old.Tables.ExceptBy(next.Tables.Select(table => table.Id), table => table.Id).ToList();
+        tables.ForEach(table => rows.Put(MetaRows.Key(MetaKind.Size, table.Id)));
+        List<TableJob> erasures =
+        [
+            .. tables.Select(table => new TableJob(JobKind.EraseTable, table.Id, table.Name)),
+            .. Only(old, next).Select(index => new TableJob(JobKind.EraseIndex, index.Id, index.Name)),
+        ];
+        var builds = Only(next, old).Where(index => SizeOf(Binding[index.Table].Stored).Rows > 0)
+            .Select(index => new TableJob(JobKind.Build, index.Id, index.Name));
+        SetJobs([.. Jobs.Where(job => !erasures.Exists(gone => gone.Id == job.Id)), .. builds, .. erasures]);
+        if (rows.Changes.Bytes > MaxResultBytes)
+            throw new CommandFailedException("the catalog of the tables would be larger than raft.max-command-size");
+
+        static IEnumerable<TableIndex> Only(TableCatalog one, TableCatalog other) =>
+            one.Indexes.ExceptBy(other.Indexes.Select(index => index.Id), index => index.Id);
+    }
+
+    /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>
+    private void RefuseMoves()
+    {
+        foreach (var (record, path) in _removedHidden!)
+        {
+            if (_written.Exists(target => target.Flatten().Any(part => part.Source == record)))
+                throw Fail(StoredJson.WouldLose(path));
+        }
+    }
+}

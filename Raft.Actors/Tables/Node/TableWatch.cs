@@ -1,0 +1,186 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+using Raft.Actors.Memory;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// What a node does for its tables besides applying results. It declares its release to the leader, keeps leadership
+/// and promotions away from incompatible releases, admits activations, and proposes the background work.
+/// </summary>
+/// <param name="node">The node.</param>
+/// <param name="tables">Its state machine.</param>
+/// <param name="images">Knows its free disk space.</param>
+/// <param name="observer">Gets the warnings about the release.</param>
+/// <param name="submit">Handles a request like that of a client.</param>
+internal sealed class TableWatch(
+    INodeState node, TableEngine tables, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
+    : IResultDuties, ICaller
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan TransferPause = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<NodeId, int> _reports = [];
+    private long _reportsTerm;
+    private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue, _transferAt = TimeSpan.MinValue;
+    private string? _warned;
+    private bool _hasCheckedRestore;
+
+    /// <summary>
+    /// What each message tells the peers: the <see cref="TableEngine.StepsHash"/> once this node has applied the
+    /// catalog and found its release compatible, and otherwise 0.
+    /// </summary>
+    public int Report { get; private set; }
+
+    public bool MayWork => tables.Fit == TableFit.Fits;
+
+    public Blockers Blockers => !HasCatalog ? Blockers.None : tables.Fit switch
+    {
+        TableFit.Incompatible => Blockers.Incompatible,
+        TableFit.Undeclared => Blockers.Undeclared,
+        _ => Blockers.None,
+    };
+
+    public IEnumerable<Symptom> Symptoms =>
+        !HasCatalog ? []
+        : tables.Mismatch is { } why
+            ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
+        : node.Role is Leader && WhyNoRoom is { } full ? tables.Symptoms.Concat(tables.Paused(full))
+        : tables.Symptoms;
+
+    public Shortage Shortage =>
+        node.HasState && images.FreeBytes < DiskPlan.FreeForWork(node.Applier.StateBytes, node.Applier.UncommittedBytes)
+            ? Shortage.Disk
+            : 0;
+
+    /// <summary>Why builds and fills must leave the remaining room to the commands, or null.</summary>
+    private string? WhyNoRoom =>
+        node.Applier.StateBytes >= node.Settings.MaxStateBytes / 16 * 15 ? "the state is near raft.max-state-size"
+        : (Shortage != 0 ? node.Settings.Node : node.Memory.MemberShortOf(Shortage.Disk)) is { } member
+            ? $"the disk of {member} is almost full"
+        : null;
+
+    private Replica Replica => node.Role.Replica;
+
+    // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
+    private bool HasCatalog =>
+        node.HasState && Replica is { HasReplayed: true, IsJoining: false } && node.Applier.AppliedIndex > 0;
+
+    public void Heard(Received received)
+    {
+        if (_reportsTerm != node.Ledger.Term || _reports.Count > MemberRules.MaxMembers)
+            _reports.Clear();
+        _reportsTerm = node.Ledger.Term;
+        if (node.Ledger.Configuration.IsMember(received.From))
+            _reports[received.From] = received.MachineReport;
+    }
+
+    public bool IsCompatible(NodeId member) => ReportOf(member) != 0;
+
+    public CommandAnswer? Refuse(ReadOnlyMemory<byte> command)
+    {
+        // The first command marks the log as one of tables, which must not happen to that of another state machine.
+        if (node.Ledger.Configuration.Level < FeatureLevel.Tables && node.ActingLeader is null)
+            return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
+        if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
+            return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
+        var needsAll = TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _)
+            || (ActivationRequest.Read(command) is { IsRehearsal: false } order
+                && order.Version > tables.Versions.Active);
+        if (!needsAll || NotUpgraded() is not [_, ..] behind)
+            return null;
+        return new CommandAnswer.NeedsUpgrade(
+            $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops, fills and "
+            + "indexes: finish the rollout first, and let new members catch up", behind);
+    }
+
+    public ReadAnswer.Value Versions() =>
+        new((tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash }).Write(),
+            node.Applier.Position);
+
+    public StartTransfer? TurnEnded()
+    {
+        Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
+        if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
+            WarnIfRestored();
+        if (!HasCatalog)
+            return null;
+        if (tables.Mismatch is { } why)
+            return HandOver(why);
+        if (tables.Warning is { } warning && _warned != warning)
+            observer.Warns(_warned = warning, null);
+        if (tables.Fit == TableFit.Undeclared)
+            Declare();
+        else if (node.ActingLeader is { } leader && node.Now >= _choreAt
+            && (WhyNoRoom is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
+        {
+            // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
+            _choreAt = TimeSpan.MaxValue;
+            var chore = new ClientCommand(
+                TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp));
+            submit(new ClientCall(0, chore, 0) { IsForwarded = true }, this);
+        }
+
+        return null;
+    }
+
+    void ICaller.Answer(ClientAnswer answer) =>
+        _choreAt = answer is CommandAnswer.Committed ? node.Now : node.Now + RetryPause;
+
+    private static string Sentence(string why) => $"The node's release would misread the tables. {why}";
+
+    private int ReportOf(NodeId member) =>
+        member == node.Settings.Node ? Report
+        : _reportsTerm == node.Ledger.Term ? _reports.GetValueOrDefault(member) : 0;
+
+    private List<NodeId> NotUpgraded() =>
+    [
+        .. node.Ledger.Configuration.Members.Keys.Where(member => ReportOf(member) != tables.StepsHash),
+        .. Replica.Levels.HostsBehind(new(node.Applier.MachineLevel, 0)),
+    ];
+
+    /// <summary>A restored node that has yet to begin its history has no entries to replay.</summary>
+    private void WarnIfRestored()
+    {
+        _hasCheckedRestore = HasCatalog || node.Ledger is { History: null, Bootstrap.StartIndex: > 0 };
+        var start = node.Ledger.Configuration.Base;
+        if (_hasCheckedRestore && tables.WarningForRestored(Math.Max(start.Position, start.Jump)) is { } warning)
+            observer.Warns(warning, null);
+    }
+
+    private void Declare()
+    {
+        if (node.Now < _declareAt || Replica.Leader is null || node.Serving.IsLagging)
+            return;
+        _declareAt = node.Now + RetryPause;
+        submit(new ClientCall(0, new ClientCommand(tables.Declaration), 0), new Unanswered());
+    }
+
+    private StartTransfer? HandOver(string why)
+    {
+        if (_warned != why)
+            observer.Warns($"{Sentence(_warned = why)} The node replicates and votes, but runs no handler", null);
+        if (node.ActingLeader is not { } leader || node.Now < _transferAt)
+            return null;
+        var members = node.Ledger.Configuration;
+        foreach (var (peer, progress) in leader.Peers)
+        {
+            if (!IsCompatible(peer) || !members.Voters.Contains(peer) || members.Members[peer].Priority == 0
+                || progress.Match < Replica.CommitIndex || progress.Responds(node.Now, Replica.Settings) != true)
+                continue;
+            _transferAt = node.Now + TransferPause;
+            return new StartTransfer(0, peer, "its release would misread the tables");
+        }
+
+        return null;
+    }
+
+    /// <summary>The applied catalog shows whether a declaration has arrived.</summary>
+    private sealed class Unanswered : ICaller
+    {
+        public void Answer(ClientAnswer answer)
+        {
+        }
+    }
+}

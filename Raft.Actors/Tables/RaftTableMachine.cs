@@ -1,0 +1,128 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Text.Json;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The base class of a replicated state machine whose state is typed tables on disk. The constructor declares the
+/// tables, and registers a handler for each command, query and effect. A command is atomic: if its handler throws, no
+/// row, timer or effect changes.
+/// </summary>
+/// <remarks>
+/// Only the leader runs a command's handler, and the log holds what it wrote. So a release can change a handler without
+/// changing stored data, and handlers may use the clock, random values and configuration. A handler can run for a
+/// command that is then not committed, so it must not do I/O or keep anything outside the tables.
+/// </remarks>
+[SuppressMessage("Design", "CA1063", Justification = "Only the node disposes of it, and subclasses add nothing")]
+[SuppressMessage("Usage", "CA1816", Justification = "It has no finalizer")]
+[SuppressMessage("Design", "CA1033", Justification = "Only the node calls these members")]
+public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
+{
+    private readonly TableRelease _release;
+    private readonly Lazy<TableEngine> _engine;
+
+    /// <summary>Creates a state machine.</summary>
+    /// <param name="json">Options with your converters and naming policy, or null. Use one static instance.</param>
+    protected RaftTableMachine(JsonSerializerOptions? json = null)
+        : base(json)
+    {
+        _release = new TableRelease(Handlers);
+        _engine = new(() => new TableEngine(this, _release, _release.Close(FirstVersion)));
+    }
+
+    /// <summary>The tables measure themselves.</summary>
+    protected sealed override long? EstimatedBytes => null;
+
+    /// <summary>The constructor must have ended.</summary>
+    internal TableEngine Engine => _engine.Value;
+
+    internal sealed override IMachineRunner Runner => Engine;
+
+    private protected override bool KeepsReceipts => true;
+
+    long IDurableStateMachine.UncommittedBytes => Engine.Disk.UncommittedBytes;
+
+    /// <summary>Declares a table. Mark properties of its rows with <see cref="RaftIndexAttribute"/>.</summary>
+    /// <typeparam name="TKey">A string, number, enum, GUID or date, or a tuple or a sealed record of these.</typeparam>
+    /// <typeparam name="TRow">An immutable record, or another storable type.</typeparam>
+    /// <param name="name">The stored name, which never changes: 1 to 64 ASCII letters, digits, '-' or '_'.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected RaftTable<TKey, TRow> Table<TKey, TRow>(string name)
+        where TKey : notnull
+        where TRow : notnull => new(_release.AddTable(name, typeof(TKey), typeof(TRow)));
+
+    /// <summary>
+    /// Says that this release lacks a stored name on purpose, and that no name which it adds is meant to replace it.
+    /// The stored values stay. A release that needs this line is refused with a message that has it.
+    /// </summary>
+    /// <param name="path">Such as <c>orders</c>, <c>orders.Lines.Note</c> or <c>command:place.Note</c>.</param>
+    protected void Unrelated(string path) => _release.AddUnrelated(path);
+
+    /// <summary>
+    /// States the default with which a property was added, after you have edited that default. The rows of a backup
+    /// from before the property then get this value. A node warns at its start if the line is missing or wrong.
+    /// </summary>
+    /// <param name="path">Such as <c>orders.VatPercent</c> or <c>command:place.VatPercent</c>.</param>
+    /// <param name="value">The first default, which is converted to the property's type.</param>
+    protected void FirstDefault(string path, object? value) => _release.AddFirstDefault(path, value);
+
+    /// <summary>
+    /// Erases a table or a property that this release no longer declares, when you activate a version. Until then the
+    /// values stay, and you can roll back. Afterwards, earlier releases are refused.
+    /// </summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="path">Such as <c>orders</c>, <c>orders.Lines.Note</c> or <c>command:place.Note</c>.</param>
+    protected void Drop(int version, string path) => _release.AddStep(new(version, StepKind.Drop, path));
+
+    /// <summary>Erases a property that has never had a default, in the same way.</summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="path">Such as <c>orders.Fee</c>.</param>
+    /// <param name="meanwhile">Its value in new data until the activation, for releases that still read it.</param>
+    protected void Drop<T>(int version, string path, T meanwhile) =>
+        _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
+
+    /// <summary>
+    /// Computes a property for each row. The work begins when you activate a version, and runs in the background. From
+    /// then on earlier releases are refused, because their new rows would lack the value.
+    /// </summary>
+    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="table">The table.</param>
+    /// <param name="property">Names a property of the row that has a default, usually null.</param>
+    /// <param name="value">Gets the key and the row, and returns the value. It can read tables.</param>
+    /// <param name="overwrite">
+    /// Whether to replace the value that a row has. Otherwise the fill stops at a row for which it computes another.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The expression names no such property.</exception>
+    protected void Fill<TKey, TRow, TValue>(
+        int version, RaftTable<TKey, TRow> table, Expression<Func<TRow, TValue>> property,
+        Func<TKey, TRow, TValue> value, bool overwrite = false)
+        where TKey : notnull
+        where TRow : notnull
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        ArgumentNullException.ThrowIfNull(property);
+        ArgumentNullException.ThrowIfNull(value);
+        _release.AddFill(version, table.Access, property, (key, row) => value((TKey)key, (TRow)row), overwrite);
+    }
+
+    LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
+        new(FeatureLevel.Tables, IsRequired: true);
+
+    void IStateMachine.Restore(Stream image, long index) => Engine.Load(disk => disk.Restore(image, index));
+
+    long IDurableStateMachine.Open(string folder, long memoryBytes) => Engine.Disk.Open(folder);
+
+    IStateChanges? IDurableStateMachine.CaptureChanges(long index) => Engine.Disk.CaptureChanges(index);
+
+    IMachineView IDurableStateMachine.OpenView() => Engine.Disk.OpenView();
+
+    void IDurableStateMachine.Resume(Stream changes, long index) => Engine.Load(disk => disk.Resume(changes, index));
+
+    void IDisposable.Dispose()
+    {
+        if (_engine.IsValueCreated)
+            Engine.Disk.Dispose();
+    }
+}

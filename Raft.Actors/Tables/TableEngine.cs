@@ -1,0 +1,270 @@
+using Raft.Actors.Driver;
+using Raft.Actors.Node;
+using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The tables of one node. A leader turns each command into a <see cref="TableResult"/>, on top of the results that are
+/// in its log and not applied yet. Every node, the leader too, then applies those bytes without the user's code.
+/// </summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "Its machine closes the disk")]
+internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRelease, IHashedState
+{
+    private const long ReceiptLookMs = 1000;
+
+    private readonly RaftMachine _machine;
+    private readonly TableRelease _release;
+    private readonly TableHandlers _handlers;
+    private readonly UnappliedResults _unapplied = new();
+    private readonly DeletedRuns _deleted = new();
+    private readonly BlockedTimers _blocked = new();
+    private volatile TableState _applied;
+    private long _receiptsSeenMs;
+
+    public TableEngine(RaftMachine machine, TableRelease release, TableSchema schema)
+    {
+        (_machine, _release, Schema, _applied) = (machine, release, schema, TableState.Empty(schema));
+        release.Handlers.Stored = _handlers = new TableHandlers(release, () => _applied.Binding);
+        Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
+        var declared = schema.Indexes.Select(index => index.Name).Append(string.Join(' ', schema.Steps));
+        StepsHash = 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
+    }
+
+    public TableSchema Schema { get; }
+
+    public DurableRows<TableHead> Disk { get; } = new();
+
+    /// <summary>The most rows that one step of a job passes.</summary>
+    public int RowsOfAChore { get; set; } = 256;
+
+    public MachineAbilities Abilities => new()
+    {
+        Hashed = this,
+        IsBuiltIn = true,
+        ChecksSnapshots = () => true,           // an image is checked against the sum of its rows
+        Rehearsal = this,
+        PendingWork = new AppliedPendingWork(() => _handlers),
+        QueryLater = QueryLater,
+        EmptyLog = () => Disk.Rows.EmptyLog(),
+        Scrub = Disk.Scrub,
+        Shrink = () => Disk.Rows.Shrink(),
+        Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
+    };
+
+    public ulong StateHash => Disk.Rows.Head.Rows.Hash;
+
+    public bool WritesResults => true;
+
+    public HandlerHost Active => _handlers;
+
+    public IEnumerable<HandlerHost> All => [_handlers];
+
+    public bool HasSize => true;
+
+    public long StateBytes => Disk.Rows.Head.Rows.Bytes;
+
+    public int Level => FeatureLevel.Tables - 1 + Schema.Newest;
+
+    public TableFit Fit => _applied.Binding.Fit;
+
+    public string? Mismatch => _applied.Binding.Mismatch;
+
+    public string? Warning => _applied.Binding.Warning;
+
+    public ReadOnlyMemory<byte> Declaration { get; }
+
+    public bool IsDeclared { get; set; }
+
+    public string? Refusal { get; set; }
+
+    /// <summary>The name of this node, for refusals.</summary>
+    public NodeId Node { private get; set; }
+
+    /// <summary>
+    /// A positive hash of the release's drops, fills and indexes. An activation and the drop of an index need the same
+    /// on all members.
+    /// </summary>
+    public int StepsHash { get; }
+
+    /// <summary>The active and the newest version, and the running fills. The node adds the members.</summary>
+    public RaftVersions Versions => TableReports.VersionsOf(_applied);
+
+    /// <summary>The stored bytes of the catalog; none without a replica.</summary>
+    public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog is { Revision: > 0 } own ? own.Write() : default;
+
+    /// <summary>Failed indexes, failing fills and blocked timers.</summary>
+    public IEnumerable<Symptom> Symptoms =>
+        TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
+
+    public IResultDuties DutiesOn(
+        INodeState node, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
+    {
+        Node = node.Settings.Node;
+        return new TableWatch(node, this, images, observer, submit);
+    }
+
+    public bool MayGrow(ReadOnlyMemory<byte> command) => _machine.Grows(_handlers, command) ?? false;
+
+    public IMachineImage Capture() => Disk.Capture();
+
+    public void Restore(Stream image) => Load(disk => disk.Restore(image, 0));
+
+    public void Begin() => _unapplied.Clear();
+
+    public Rehearsed Rehearse(
+        CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader = null)
+    {
+        var (before, bug) = (_unapplied.Latest ?? _applied, default(Exception));
+        TableResult result;
+        if (isInLog)
+            result = TableResult.Read(command, before.Position);
+        else
+        {
+            lock (Disk.Rows.Gate)
+            {
+                var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows, _deleted), before)
+                {
+                    MaxResultBytes = leader!.MaxCommandBytes,
+                    RowsOfAChore = RowsOfAChore,
+                };
+                (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
+            }
+        }
+
+        _unapplied.Add(context, result, before.After(result.Rows, context.Index));
+        var failure = result.Failure;
+        return new(
+            isInLog ? command : result.Write(), result.Reply, failure?.Message, bug, failure?.IsTemporary == true);
+    }
+
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> payload)
+    {
+        var (result, store) = (TableResult.Read(payload, _applied.Position), Disk.Rows);
+        var next = _applied.After(result.Rows, context.Index);
+        var changed = new AppliedRows(next.Binding, _release.Format);
+        lock (store.Gate)
+        {
+            // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
+            foreach (var row in result.Rows)
+            {
+                var old = store.View.Find(row);
+                if (old is null && !row.IsDeleted)
+                    _deleted.Added(row);
+                if (!row.IsDeleted)
+                    store.Put(row, old);
+                else if (old is not null)
+                    store.Remove(old);
+                if (row.Table.Number == TableHead.Data.Number && (row.IsDeleted ? old : row) is { } shown)
+                    changed.Add(shown, row.IsDeleted);
+            }
+
+            store.Head.Position = context.Index;
+            EffectId? ordered = result.Cause.Operator is null ? null : result.Cause.Effect;
+            Show(next, ordered, changed);
+        }
+
+        _unapplied.Applied(context);
+        _blocked.Applied(result.Cause, _applied, context.ClockMs);
+        return result.Failure is { } failure ? throw failure : result.Reply;
+    }
+
+    /// <summary>Replaces the rows, and reads what the node keeps of them in memory.</summary>
+    public void Load(Action<DurableRows<TableHead>> restore)
+    {
+        _unapplied.Clear();
+        _deleted.Clear();
+        _blocked.Clear();
+        restore(Disk);
+        lock (Disk.Rows.Gate)
+        {
+            var view = Disk.Rows.View;
+            Show(TableState.Empty(Schema).After([.. view.From(Row.Key(TableHead.Meta))], view.Head.Position), null);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        lock (Disk.Rows.Gate)
+            return _handlers.Answer(new TableTransaction(new(Disk.Rows.View, null, _deleted), _applied), query);
+    }
+
+    /// <inheritdoc cref="MachineAbilities.QueryLater"/>
+    public Func<(ReadOnlyMemory<byte> Result, long Position)>? QueryLater(ReadOnlyMemory<byte> query) =>
+        _release.Handlers.OfQuery(query) is { InBackground: true }
+            ? () => Read(tables => (_handlers.Answer(tables, query), tables.Before.Position))
+            : null;
+
+    /// <summary>Lists the tables for an operator. Any thread may call this, and it blocks.</summary>
+    /// <exception cref="IOException">The node has no state now.</exception>
+    public IReadOnlyList<TableSummary> Summarize() => Read(TableReports.Summarize);
+
+    /// <summary>Reads rows in the same way. Returns null if there is no such table.</summary>
+    /// <exception cref="FormatException">The key or the token is not one of that table.</exception>
+    public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
+
+    /// <summary>Names the defaults that this release is about to assume for restored data, or returns null.</summary>
+    /// <param name="firstPosition">The position at which the last restore has begun the log, or 0.</param>
+    public string? WarningForRestored(long firstPosition) => _applied.Position < firstPosition
+        ? Schema.FirstDefaults.WarningForRestored(_applied.Binding.Catalog.Root, _applied.Binding.Declared.Root)
+        : null;
+
+    /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>
+    /// <exception cref="InvalidDataException">It is no image of tables, or the shards disagree.</exception>
+    public InspectedTables Inspect(Stream image, params IReadOnlyList<ShardCatalog> shards) =>
+        RestoredCatalog.Inspect(image, Schema, shards);
+
+    /// <summary>The problem of the build or the fill that would run next if there were room.</summary>
+    public IEnumerable<Symptom> Paused(string why) => TableReports.PausedIn(_applied, why);
+
+    /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
+    public bool HasChore(long clockMs, bool mayGrow = true)
+    {
+        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null)
+            return true;
+        if (Math.Abs(clockMs - _receiptsSeenMs) < ReceiptLookMs)
+            return false;
+        try
+        {
+            lock (Disk.Rows.Gate)
+            {
+                if (Receipts.Expired(new(Disk.Rows.View), clockMs - ReceiptLookMs).Any())
+                    return true;
+            }
+        }
+        catch (Exception broken) when (broken is IOException or InvalidDataException)
+        {
+            return true;                        // the chore meets the same error, and the node handles it there
+        }
+
+        _receiptsSeenMs = clockMs;
+        return false;
+    }
+
+    /// <summary>
+    /// Reads on any thread. The catalog and the jobs come from the view, which may be older than the node.
+    /// </summary>
+    private T Read<T>(Func<TableTransaction, T> read) => Disk.Rows.Read(view =>
+    {
+        var (rows, state) = (new RowTransaction(view), _applied);
+        if (state.Position != view.Head.Position)
+        {
+            var catalog = TableCatalog.Read(rows.Find(MetaRows.Key(MetaKind.Catalog))?.Value ?? default);
+            state = new(
+                catalog.Revision == state.Binding.Catalog.Revision ? state.Binding : new(catalog, Schema),
+                TableJob.ReadAll(rows.Find(MetaRows.Key(MetaKind.Jobs))?.Value ?? default), PendingWork.Empty,
+                view.Head.Position);
+        }
+
+        return read(new TableTransaction(rows, state) { IsInBackground = true });
+    });
+
+    private void Show(TableState next, EffectId? ordered, AppliedRows? changed = null)
+    {
+        if (next.Binding != _applied.Binding)
+            IsDeclared = next.Binding.Fit == TableFit.Fits;
+        _applied = next;
+        _handlers.Show(new(next.Work) { Ordered = ordered }, changed);
+    }
+}

@@ -1,0 +1,116 @@
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>One entry of background work: it takes a step of one job, and removes expired receipts.</summary>
+internal sealed class TableChore(TableRelease release, TableTransaction tables, long clockMs)
+{
+    private const int MaxBytes = 256 << 10, MaxProblems = 8;
+    private const long RetryMs = 10_000;
+
+    /// <summary>A step ends when it has read or written this much. One more row and the jobs must still fit.</summary>
+    private int StepBytes => Math.Min(MaxBytes, tables.MaxResultBytes / 4);
+
+    public void Run(bool mayGrow)
+    {
+        if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
+        {
+            var next = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
+            if (job is { IsStuck: true, Pass: FillPass.Trial } && next is { IsStuck: false })
+                next = next.Begin(FillPass.Trial);      // a corrected function has not seen the earlier rows
+            tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
+            if (next is null && job.Kind == JobKind.Fill)
+                NoteCompleteVersion(tables);
+        }
+
+        Receipts.RemoveExpired(tables.Rows, clockMs, 2 * StepBytes);
+        tables.CheckSize();
+    }
+
+    /// <summary>Tells the catalog which fills a release must still have.</summary>
+    public static void NoteCompleteVersion(TableTransaction tables)
+    {
+        var catalog = tables.Catalog;
+        var complete = TableJob.RunningFill(tables.Jobs)?.Version - 1 ?? catalog.Version;
+        if (complete != catalog.CompleteVersion)
+            tables.SetCatalog(catalog.Next(catalog.Root, catalog.Indexes) with { CompleteVersion = complete });
+    }
+
+    /// <summary>Returns the job after the step, or null if it is complete.</summary>
+    private TableJob? Step(TableJob job)
+    {
+        if (job is { Kind: JobKind.Fill, Pass: FillPass.Plain } && release.Fills[(job.Version, job.Subject)].Overwrites)
+            job = job.Begin(FillPass.Trial);
+        var (stored, prefix, handle) = PlanOf(job);
+        if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
+                .FirstOrDefault() is { } last)
+            job = job with { End = last.Name };
+        var (done, read, jobBytes) = (0, 0L, TableJob.WriteAll(tables.Jobs).Length);
+        foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor).TakeWhile(row => !job.EndsBefore(row)))
+        {
+            if (done == tables.RowsOfAChore || (done > 0 && Math.Max(read, tables.Rows.Changes.Bytes) > StepBytes))
+                return job;
+            var savepoint = tables.Rows.Changes.Copy();
+            try
+            {
+                if (handle(row) is { } violation)
+                    job = job with { Problems = job.Problems.Add(violation) };
+                tables.ThrowIfFailed();
+                tables.CheckSize(jobBytes + row.Name.Length + (2 * TableResult.RowOverhead));
+                if (job.Pass == FillPass.Trial)
+                    tables.RollBack(savepoint);
+            }
+            catch (Exception broken)
+            {
+                // After other rows, a limit of the step may be the cause. The next step begins with this one.
+                tables.RollBack(savepoint);
+                var problem = EntryRules.Short($"at {TableRow.Of(row).KeyText}, {broken.Message}");
+                var retryMs = job.Kind == JobKind.Build ? TableJob.Never : clockMs + RetryMs;
+                var pass = job.Pass == FillPass.Tried ? FillPass.Trial : job.Pass;      // its function may change now
+                return done > 0
+                    ? job
+                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, Pass = pass, End = default };
+            }
+
+            job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };
+            (done, read) = (done + 1, read + row.Value.Length);
+            if (job.Problems.Length >= MaxProblems)
+                break;
+        }
+
+        if (job.Pass == FillPass.Trial)
+            return job.Begin(FillPass.Tried);
+        return job.Problems.IsEmpty ? null : job with { RetryMs = TableJob.Never };
+    }
+
+    /// <summary>The rows that a job passes, and what it does with each. That returns a violation, or null.</summary>
+    private (RowTable Stored, byte[] Prefix, Func<Row, string?> Handle) PlanOf(TableJob job)
+    {
+        var stored = job.Kind == JobKind.EraseIndex ? TableHead.Entries : TableHead.Data;
+        if (job.Kind != JobKind.Build)
+            return (stored, KeyBytes.PrefixOf(job.Id), Change);
+        var table = tables.Binding[tables.Catalog.Indexes.First(one => one.Id == job.Id).Table];
+        var (index, columns) = table.Indexes.First(one => one.Index.Id == job.Id);
+        return (
+            TableHead.Data, table.Stored.Prefix,
+            row => new IndexEntries(tables, table, row).Build(index, columns, TableRow.Of(row)));
+
+        string? Change(Row row)
+        {
+            if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill)
+                fill.Table.Fill(tables, row, fill);
+            else if (job.Kind == JobKind.EraseValues)
+                Rewrite(tables.Binding[job.Subject], row);
+            else
+                tables.Rows.Delete(row);
+            return null;
+        }
+    }
+
+    private void Rewrite(BoundTable table, Row row)
+    {
+        var old = TableRow.Of(row);
+        if (old.Revision < table.Stored.Revision)
+            tables.Replace(table, row, row, new(tables.Catalog.Revision, old.Key, table.Complete(old)));
+    }
+}

@@ -1,0 +1,154 @@
+using Raft.Actors;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+using Raft.Specs.InProcess.Groups;
+using Raft.Testing;
+using static Raft.Specs.InProcess.Tables.UserTables;
+
+namespace Raft.Specs.InProcess.Tables;
+
+/// <summary>Tables on disks with little room, in virtual time.</summary>
+public sealed class TableDiskSpecs : IDisposable
+{
+    private readonly Ward _ward = new($"tables-{Guid.NewGuid():N}");
+
+    private RaftTestCluster Cluster => _ward.Cluster;
+
+    public void Dispose() => _ward.Dispose();
+
+    [Fact]
+    public void A_backup_and_a_new_member_wait_for_room_on_the_disk_while_writes_go_on()
+    {
+        var users = new UserTables(_ward, nodes: 1, "raft.snapshot { retain-entries = 0, archive-share = 0 }");
+        var (group, learner) = (_ward.Leader.Group(), users.Join(First));
+        var (own, other) = (_ward.Leader.ImagesOf(_ward.Group), learner.ImagesOf(_ward.Group));
+        (own.FreeBytes, other.FreeBytes) = (12 << 20, (8 << 20) + 1);
+        users.Send(new Put(1, "ana"));
+
+        var refused = Assert.ThrowsAny<Exception>(() => Cluster.Wait(group.Client.Backup(Ward.Limit)));
+        Assert.Contains("the disk has 12 MiB free", refused.Message);
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        Cluster.Wait(group.Client.TakeSnapshot(Ward.Limit));
+        _ward.Pass(5);
+        Assert.Equal(ProblemCode.DiskLow, group.Problems().Single().Code);
+
+        own.FreeBytes = 1 << 30;
+        _ = Cluster.Start(() => group.Client.Members.AddVoter(Ward.MemberOf(learner), Ward.Limit));
+        _ward.Pass(20);
+        Assert.Single(group.Link.Members!.Voters);
+        Assert.Contains(learner.Group().Problems(), one => one.Message(true).Contains("cannot store the leader"));
+        Assert.Equal(0, Cluster.Wait(group.Client.Status(Ward.Limit)).Peers.Single().SnapshotPercent);
+        other.FreeBytes = 1 << 30;
+        Cluster.AdvanceUntil(() => group.Link.Members!.Voters.Count == 2);
+    }
+
+    [Fact]
+    public void The_reserve_for_writes_does_not_hold_back_the_image_that_a_majority_needs()
+    {
+        var users = new UserTables(_ward, hocon: "raft.snapshot { retain-entries = 0, archive-share = 0 }");
+        Cluster.Crash(_ward.Follower);
+        _ward.Pass(10);
+        users.Send(new Put(1, "ana"));
+        Cluster.Wait(_ward.Leader.Group().Client.TakeSnapshot(Ward.Limit));
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 12 << 20;
+        Cluster.Crash(_ward.Running.Single(node => node != _ward.Leader));
+
+        users.Deploy(First, _ward.Follower);
+        _ward.Pass(15);
+
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+    }
+
+    [Fact]
+    public void The_log_that_a_view_has_kept_is_emptied_after_a_backup_without_another_commit()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        var group = _ward.Leader.Group();
+        Commit(1);
+        using (((TableEngine)group.Link.Tables!).Disk.OpenView())
+            Commit(2);
+        var log = Directory.GetFiles(_ward.Leader.ImagesOf(_ward.Group).StateFolder!, "*-wal").Single();
+        Assert.NotEqual(0, new FileInfo(log).Length);
+
+        Cluster.Wait(group.Client.Backup(Ward.Limit)).Dispose();
+        _ward.Pass(1);
+
+        Assert.Equal(0, new FileInfo(log).Length);
+
+        void Commit(int key)
+        {
+            users.Send(new Put(key, $"{key}"));
+            Cluster.Wait(group.Client.TakeSnapshot(Ward.Limit));
+            _ward.Pass(1);
+        }
+    }
+
+    [Fact]
+    public void An_index_build_waits_for_room_on_a_followers_disk_while_writes_go_on()
+    {
+        var users = new UserTables(_ward);
+        var full = Cluster.Nodes.Except([_ward.Leader, _ward.Follower]).Single();
+        full.ImagesOf(_ward.Group).FreeBytes = 30 << 20;
+        users.Send(new Put(1, "ana"));
+
+        users.Deploy(Indexed, _ward.Follower);
+
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        Assert.Contains(
+            _ward.Leader.Group().Problems(), one => one.Message(true).Contains($"disk of {full.Name} is almost full"));
+        full.ImagesOf(_ward.Group).FreeBytes = 1 << 30;
+        _ward.Pass(5);
+        Assert.Equal(1, users.Read(new Owner("ana"), _ward.Follower));
+    }
+
+    [Fact]
+    public void An_index_build_does_not_wait_for_the_room_that_unsaved_changes_have_reserved()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 90 << 20;
+        for (var key = 1; key <= 15; key++)
+            users.Send(new Put(key, "", Length: 200_000));
+
+        users.Deploy(Indexed, _ward.Leader);
+
+        Assert.DoesNotContain(_ward.Leader.Group().Problems(), one => one.Message(true).Contains("paused"));
+    }
+
+    [Fact]
+    public void An_index_build_leaves_the_end_of_the_states_limit_to_commands()
+    {
+        var users = new UserTables(_ward, nodes: 1, "raft.max-state-size = 1MiB");
+        for (var key = 1; key <= 10; key++)
+            users.Send(new Put(key, "", Length: 99_000));
+
+        users.Deploy(Indexed, _ward.Leader);
+
+        Assert.Contains(_ward.Leader.Group().Problems(), one => one.Message(true).Contains("paused, because the"));
+    }
+
+    [Fact]
+    public void A_backup_takes_no_snapshot_that_would_fill_the_disk()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        var client = _ward.Leader.Group().Client;
+        users.Send(new Put(1, "", Length: 250_000));
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 17 << 20;
+
+        var refused = Assert.ThrowsAny<Exception>(() => Cluster.Wait(client.Backup(Ward.Limit)));
+
+        Assert.Contains("the disk has 17 MiB free", refused.Message);
+        Assert.Equal(0, Cluster.Wait(client.Status(Ward.Limit)).SnapshotIndex);
+    }
+
+    [Fact]
+    public void A_backup_does_not_wait_for_a_file_that_cannot_be_written()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        Directory.CreateDirectory(Path.Combine(_ward.Leader.ImagesOf(_ward.Group).StateFolder!, "tables-1.db"));
+        users.Send(new Put(1, "ana"));
+
+        var refused = Assert.ThrowsAny<Exception>(() => Cluster.Wait(_ward.Leader.Group().Client.Backup(Ward.Limit)));
+
+        Assert.Contains(Raft.Actors.Driver.WholeImages.NotWritten, refused.Message);
+    }
+}

@@ -1,0 +1,230 @@
+using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Tables;
+
+/// <summary>A release whose declarations and handlers are the lambdas of a spec.</summary>
+internal sealed class OpenTables : RaftTableMachine
+{
+    public OpenTables(Action<OpenTables> declare)
+    {
+        Command((Act _) => Code.Value!());
+        Query((Ask _) => Run());
+        Query((AskSlowly _) => Run(), inBackground: true);
+        declare(this);
+
+        bool Run()
+        {
+            Code.Value!();
+            return true;
+        }
+    }
+
+    /// <summary>What the three messages below run.</summary>
+    public StrongBox<Action> Code { get; } = new(() => { });
+
+    public RaftTable<TKey, TRow> Has<TKey, TRow>(string name = "items")
+        where TKey : notnull
+        where TRow : notnull => Table<TKey, TRow>(name);
+
+    public void On<TCommand, TReply>(Func<TCommand, TReply> handler)
+        where TCommand : IRaftCommand<TReply> => Command(handler);
+
+    public void Answers<TQuery, TReply>(Func<TQuery, TReply> handler)
+        where TQuery : IRaftQuery<TReply> => Query(handler);
+
+    public void Runs<TEffect>(Action<TEffect> handler)
+        where TEffect : IRaftEffect => Effect((TEffect effect, RaftEffectRun _) =>
+        {
+            handler(effect);
+            return Task.CompletedTask;
+        });
+
+    public void Recovers(Func<IAnyRaftCommand?> handler) => OnFailed((IAnyRaftCommand _, RaftFailure _) => handler());
+
+    public void Later(IAnyRaftCommand command, int seconds = 0) =>
+        StartTimer("later", TimeSpan.FromSeconds(seconds), command);
+
+    public void Emits(IRaftEffect effect) => Emit(effect);
+
+    public void Lacks(string path) => Unrelated(path);
+
+    public void Began(string path, object? value) => FirstDefault(path, value);
+
+    public void Drops(string path, int version = 2) => Drop(version, path);
+
+    public void DropsWith<T>(string path, T meanwhile) => Drop(2, path, meanwhile);
+
+    public void Fills<TRow, T>(
+        RaftTable<int, TRow> table, Expression<Func<TRow, T>> property, Func<int, TRow, T> value,
+        bool overwrite = false, int version = 2)
+        where TRow : notnull => Fill(version, table, property, value, overwrite);
+
+    public void Follows(int version) => Succeeds(version);
+
+    [RaftType("act")]
+    public sealed record Act : IRaftCommand;
+
+    [RaftType("ask")]
+    public sealed record Ask : IRaftQuery<bool>;
+
+    [RaftType("ask-slowly")]
+    public sealed record AskSlowly : IRaftQuery<bool>;
+}
+
+/// <summary>Leads one release after another without a node. Each gets the image of the one before.</summary>
+public abstract class TableBench : ILeaderInputs
+{
+    private static readonly TypedBytes Bytes = TypedBytes.ForStorable(null);
+
+    private readonly Queue<(CommandContext Context, ReadOnlyMemory<byte> Payload)> _uncommitted = new();
+
+    public int MaxCommandBytes { get; set; } = 1 << 20;
+
+    bool ILeaderInputs.Records => true;
+
+    long ILeaderInputs.SpareBytes => long.MaxValue;
+
+    private protected OpenTables Machine { get; private set; } = new(_ => { });
+
+    private protected TableEngine Engine => Machine.Engine;
+
+    private protected PendingWork Pending => Engine.Active.Applied.PendingWork;
+
+    private protected long ClockMs { get; set; }
+
+    private protected long Index { get; private set; }
+
+    bool ILeaderInputs.MayUse(int level) => true;
+
+    long? ILeaderInputs.UtcMs() => 1000;
+
+    byte[] ILeaderInputs.NewSeed() => new byte[ILeaderInputs.SeedBytes];
+
+    private protected static ReadOnlyMemory<byte> BytesOf(object message) =>
+        Bytes.WriteJson(message, message.GetType(), Purpose.Command);
+
+    private protected static string Fails(Action request) => Outcome(request, isTemporary: false, needsUpgrade: false);
+
+    private protected static string Waits(Action request) => Outcome(request, isTemporary: true, needsUpgrade: false);
+
+    private protected static string NeedsUpgrade(Action request) =>
+        Outcome(request, isTemporary: true, needsUpgrade: true);
+
+    private protected void Deploy(Action<OpenTables> declare)
+    {
+        var image = Image();
+        Machine = new OpenTables(declare);
+        (Engine.Node, Engine.RowsOfAChore) = (new NodeId("leader"), 3);
+        ((IStateMachine)Machine).Restore(new MemoryStream(image));
+        if (Engine.Fit == TableFit.Undeclared)
+            Commit(Engine.Declaration);
+    }
+
+    /// <summary>Deploys a release with the table <c>items</c>.</summary>
+    private protected RaftTable<int, TRow> Deploy<TRow>(Action<OpenTables, RaftTable<int, TRow>>? more = null)
+        where TRow : notnull
+    {
+        RaftTable<int, TRow> items = null!;
+        Deploy(release =>
+        {
+            items = release.Has<int, TRow>();
+            more?.Invoke(release, items);
+        });
+        return items;
+    }
+
+    private protected byte[] Image()
+    {
+        using var bytes = new MemoryStream();
+        using var view = (IMachineView)Engine.Disk.Capture();
+        view.WriteTo(bytes);
+        return bytes.ToArray();
+    }
+
+    private protected Rehearsed Append(ReadOnlyMemory<byte> proposal)
+    {
+        var context = new CommandContext(++Index, 1, ClockMs);
+        var rehearsed = Engine.Rehearse(context, proposal, isInLog: false, this);
+        _uncommitted.Enqueue((context, rehearsed.Payload));
+        return rehearsed;
+    }
+
+    private protected Rehearsed Append(Action handler)
+    {
+        Machine.Code.Value = handler;
+        return Append(BytesOf(new OpenTables.Act()));
+    }
+
+    private protected ReadOnlyMemory<byte> ApplyNext()
+    {
+        var (context, payload) = _uncommitted.Dequeue();
+        return Engine.Apply(context, payload);
+    }
+
+    /// <summary>Another leader replaces the uncommitted entries, and this one is elected again.</summary>
+    private protected void LoseUncommitted()
+    {
+        _uncommitted.Clear();
+        Engine.Begin();
+    }
+
+    private protected ReadOnlyMemory<byte> Commit(ReadOnlyMemory<byte> proposal)
+    {
+        Append(proposal);
+        return ApplyNext();
+    }
+
+    private protected void Do(Action handler)
+    {
+        Append(handler);
+        ApplyNext();
+    }
+
+    private protected T Send<T>(IRaftCommand<T> command) =>
+        (T)Bytes.ReadAnswer(Commit(BytesOf(command)), typeof(T)).Value!;
+
+    private protected T Ask<T>(IRaftQuery<T> query) =>
+        Bytes.ReadAnswer(Engine.Query(BytesOf(query)), typeof(T)) is var read
+        && read.Value is T reply ? reply : throw new CommandFailedException(read.Problem);
+
+    private protected T Read<T>(Func<T> handler)
+    {
+        var result = default(T)!;
+        Machine.Code.Value = () => result = handler();
+        Ask(new OpenTables.Ask());
+        return result;
+    }
+
+    private protected int[] Keys<TRow>(Func<IEnumerable<RaftItem<int, TRow>>> range) =>
+        Read(() => range().Select(item => item.Key).ToArray());
+
+    private protected void Load<TRow>(RaftTable<int, TRow> table, int count, Func<int, TRow> row)
+        where TRow : notnull => Do(() => Enumerable.Range(1, count).ToList().ForEach(key => table.Set(key, row(key))));
+
+    private protected void Request(TableRequestKind kind, string index = "") =>
+        Commit(TableMessages.Request(kind, Encoding.UTF8.GetBytes(index)));
+
+    private protected void Activate(int version = 2) =>
+        Commit(new ActivationRequest(version, IsRehearsal: false).Write());
+
+    private protected void Tick() => Commit(new MachineEntry(EntryCause.Tick).Write());
+
+    private protected void FinishChores()
+    {
+        for (var left = 1000; Engine.HasChore(ClockMs); Request(TableRequestKind.Chore))
+            Assert.True(left-- > 0, "the chores do not end");
+    }
+
+    private protected bool Stores(string text) => Image().AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0;
+
+    private static string Outcome(Action request, bool isTemporary, bool needsUpgrade)
+    {
+        var failed = Assert.Throws<CommandFailedException>(request);
+        Assert.True((isTemporary, needsUpgrade) == (failed.IsTemporary, failed.TooOld is not null), failed.Message);
+        return failed.Message;
+    }
+}

@@ -1,0 +1,155 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables;
+
+/// <summary>The builds of indexes, and uniqueness.</summary>
+public sealed class TableIndexSpecs : TableBench
+{
+    private const string Emails = "items:Email:unique";
+
+    [Fact]
+    public void A_new_index_is_unavailable_until_it_has_all_rows_with_their_defaults_and_an_old_leaders_writes()
+    {
+        Load(Deploy<User>(), 9, key => new($"{key}"));
+        var items = Deploy<Ranked>();
+        Request(TableRequestKind.Chore);
+        Assert.EndsWith("3 of 9 rows are done", Waits(() => Keys(Ranks)));
+
+        var old = Deploy<User>();
+        Do(() =>
+        {
+            old.Set(0, new("z"));
+            old.Set(1, new("y"));
+            _ = old.Remove(2) && old.Remove(8);
+        });
+        FinishChores();
+        Do(() => old.Set(3, new(null)));
+
+        items = Deploy<Ranked>();
+        Assert.Equal([3, 4, 5, 6, 7, 9, 1, 0], Keys(Ranks));
+
+        IEnumerable<RaftItem<int, Ranked>> Ranks() => items.Seek(user => user.Rank, user => user.Email).Under(5);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_timer_that_needs_a_new_index_stays_also_if_only_the_handler_of_its_failure_does(bool isInFailure)
+    {
+        Load(Deploy<User>(), 1, _ => new("a"));
+        var items = Deploy<Unique>((release, table) => release.Recovers(
+            () => table.Seek(user => user.Email).Any() ? null : new OpenTables.Act()));
+        Do(() => Machine.Later(new OpenTables.Act()));
+        Machine.Code.Value = isInFailure
+            ? () => throw new CommandFailedException("no")
+            : () => Record.Exception(() => items.Seek(user => user.Email));
+
+        Fails(Tick);
+
+        Assert.Equal((1, 0), (Pending.TimerCount, Pending.Failures.Count));
+    }
+
+    [Fact]
+    public void A_duplicate_fails_its_command_and_names_the_index_also_in_an_old_release()
+    {
+        Load(Deploy<Unique>(), 3, key => new(key == 1 ? "a" : null));
+        var old = Deploy<User>();
+
+        Assert.Equal(
+            $"the index {Emails} refuses the row: 2 has the same values as 1",
+            Fails(() => Do(() => Record.Exception(() => old.Set(2, new("a"))))));
+        Load(old, 2, key => new(key == 1 ? "b" : "a"));
+    }
+
+    [Fact]
+    public void A_null_never_collides_in_a_compound_index_and_the_scale_of_a_decimal_does_not_count()
+    {
+        var items = Deploy<Seat>();
+        Load(items, 3, key => new(1.0m, key == 3 ? 7 : null));
+
+        Fails(() => Do(() => items.Set(4, new(1.00m, 7))));
+    }
+
+    [Fact]
+    public void A_unique_index_on_an_added_property_needs_the_default_null()
+    {
+        Deploy<User>();
+
+        Deploy<Coded>();
+
+        Assert.Contains("needs the default null for Code", Engine.Mismatch);
+    }
+
+    [Fact]
+    public void A_build_that_rows_violate_names_them_enforces_nothing_and_can_be_tried_again()
+    {
+        Load(Deploy<User>(), 9, key => new(key == 9 ? new string('x', 2000) : $"{key % 7}"));
+        var items = Deploy<Unique>();
+        FinishChores();
+
+        Assert.Equal(
+            "8 has the same values as 1; the values of 9 have more than 1024 bytes",
+            Assert.Single(Engine.Symptoms).Detail);
+        Waits(() => Keys(() => items.Seek(user => user.Email)));
+        Load(items, 9, _ => new("same"));
+        Load(items, 9, key => new($"{9 - key}"));
+        Request(TableRequestKind.RebuildIndex, Emails);
+        FinishChores();
+        Assert.Equal(Enumerable.Range(1, 9).Reverse(), Keys(() => items.Seek(user => user.Email)));
+    }
+
+    [Fact]
+    public void An_operator_can_drop_only_an_index_that_the_release_does_not_declare()
+    {
+        Load(Deploy<Unique>(), 9, key => new($"{key}"));
+        Assert.Contains("declares", Fails(() => Request(TableRequestKind.DropIndex, Emails)));
+
+        var old = Deploy<User>();
+        Request(TableRequestKind.DropIndex, Emails);
+        Load(old, 2, _ => new("same"));
+        FinishChores();
+
+        Assert.DoesNotContain(Engine.Disk.Rows.View.All(), row => row.Table == TableHead.Entries);
+    }
+
+    [Fact]
+    public void A_page_token_fits_only_its_own_list()
+    {
+        var items = Deploy<Unique>();
+        Load(items, 3, key => new($"ab{key}"));
+        var token = Read(() => ByEmail().StartingWith("ab").Page(1).Next);
+
+        Assert.Equal([2, 3], Keys(() => ByEmail().StartingWith("ab").Page(5, token).Items));
+        Assert.Throws<InvalidPageTokenException>(() => Read(() => ByEmail().StartingWith("a").Page(1, token)));
+        Assert.Throws<InvalidPageTokenException>(() =>
+            Read(() => ByEmail().StartingWith("ab").Descending().Page(1, token)));
+        Assert.Throws<InvalidPageTokenException>(() => Read(() => items.Seek().Page(1, token)));
+        Assert.Throws<InvalidPageTokenException>(() => Read(() => items.Seek().Page(1, "?")));
+
+        RaftRange<string, RaftItem<int, Unique>> ByEmail() => items.Seek(user => user.Email);
+    }
+
+    [Fact]
+    public void A_map_follows_a_changed_property_of_a_compound_index_and_cannot_store_a_unique_one()
+    {
+        RaftMap<int, Ranked> map = [new(1, new("b")), new(2, new("a")), new(3, new("c"))];
+
+        map = map.SetItem(3, map[3] with { Rank = 6 });
+
+        Assert.Equal([2, 1], map.Seek(user => user.Rank, user => user.Email).Under(5).Select(item => item.Key));
+        Assert.Throws<ArgumentException>(() => map.Seek(user => user.Email, user => user.Rank));
+        Assert.Throws<InvalidOperationException>(() => Deploy<RaftMap<int, Unique>>());
+    }
+
+    private sealed record User(string? Email);
+
+    private sealed record Unique([RaftIndex(Unique = true)] string? Email);
+
+    private sealed record Coded(string? Email, [RaftIndex(Unique = true)] string Code = "");
+
+    [RaftIndex(nameof(Rank), nameof(Email))]
+    private sealed record Ranked(string? Email, int Rank = 5);
+
+    [RaftIndex(nameof(Line), nameof(Number), Unique = true)]
+    private readonly record struct Seat(decimal Line, int? Number);
+}
