@@ -37,8 +37,10 @@ internal static class Freezer
         await ProductBuild.Run(build.Compile(Path.Combine(work, "set"), typeof(FrozenSet), typeof(Tally)), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "service"), typeof(FrozenService)), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "tables"), typeof(FrozenTables)), folder);
-        await ProductBuild.Run(
-            build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), typeof(Tally)), folder);
+        used = [typeof(Errands), typeof(TableErrands), typeof(Stockroom)];
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "stock"), typeof(FrozenStockroom), used), folder);
+        used = [typeof(Errands), typeof(TableErrands), typeof(Tally), typeof(PlacedHosts<>)];
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), used), folder);
 
         // Locks belong to a running node.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))

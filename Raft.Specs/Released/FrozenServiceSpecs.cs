@@ -15,6 +15,8 @@ public sealed class FrozenServiceSpecs
 {
     public static TheoryData<string> Versions => Release.Since("0.6.0");
 
+    public static TheoryData<string> TableVersions => Release.Since("0.7.0");
+
     [Theory]
     [MemberData(nameof(Versions))]
     public Task Logins_stay_valid_and_the_stored_digests_notice_only_a_changed_handler(string version) =>
@@ -24,6 +26,11 @@ public sealed class FrozenServiceSpecs
     [MemberData(nameof(Versions))]
     public Task A_placed_set_that_has_grown_has_its_writes_on_every_host(string version) =>
         AssertThePlacedSetOpens(Release.Of(version).Folder);
+
+    [Theory]
+    [MemberData(nameof(TableVersions))]
+    public Task A_placed_set_of_tables_has_its_rows_and_receipts_on_every_host(string version) =>
+        AssertThePlacedTablesOpen(Release.Of(version).Folder);
 
     [Fact]
     public async Task The_tables_of_this_build_and_of_each_release_keep_their_rows_receipts_and_pending_work()
@@ -70,10 +77,28 @@ public sealed class FrozenServiceSpecs
         }
     }
 
-    internal static async Task AssertThePlacedSetOpens(string frozen)
+    internal static Task AssertThePlacedSetOpens(string frozen) => OnEachHost<Tally>(
+        Path.Combine(frozen, FrozenPlacement.Folder),
+        async (client, shard, host) => Assert.Equal((11 * shard) + host + 1, await client.Send(new Tally.Add(1))));
+
+    internal static Task AssertThePlacedTablesOpen(string frozen) => OnEachHost<TableErrands>(
+        Path.Combine(frozen, FrozenPlacement.TablesFolder),
+        async (client, shard, host) =>
+        {
+            Assert.Equal(1, await client.Send(new TableErrands.NoteOnce($"{shard}")));
+            Assert.Equal(2, await client.Send(new TableErrands.NoteOnce($"{10 * shard}")));
+            Assert.Equal(3 + host, await client.Send(new TableErrands.NoteOnce($"from {host}")));
+            Assert.Equal(
+                [$"{shard}", $"{10 * shard}", .. Enumerable.Range(0, host + 1).Select(sender => $"from {sender}")],
+                await client.Read(new Errands.AllNotes()));
+        });
+
+    /// <summary>Starts a copy of a placed set at new addresses, and checks each shard through each host.</summary>
+    private static async Task OnEachHost<TMachine>(string frozen, Func<IRaftClient<TMachine>, int, int, Task> check)
+        where TMachine : RaftMachine
     {
         using var folder = TempFolder.Create("frozen");
-        Folders.Copy(Path.Combine(frozen, FrozenPlacement.Folder), folder);
+        Folders.Copy(frozen, folder);
         int[] ports = [.. Enumerable.Range(0, FrozenPlacement.Hosts).Select(_ => FreePort.Next())];
         var members = string.Join(',', ports.Select((port, host) => $"n{host}=127.0.0.1:{port}"));
         var settings = Path.Combine(folder, "appsettings.json");
@@ -86,14 +111,14 @@ public sealed class FrozenServiceSpecs
             Assert.True(moved.Code == 0, moved.Error);
         }
 
-        await using var set = new FrozenPlacement(folder, ports);
+        await using var set = new PlacedHosts<TMachine>(folder, ports);
         await set.GrowTo(ports.Length);
         await set.Settled();
 
         for (var shard = 1; shard <= FrozenPlacement.Shards; shard++)
         {
             for (var host = 0; host < ports.Length; host++)
-                Assert.Equal((11 * shard) + host + 1, await set.Client(host, shard).Send(new Tally.Add(1)));
+                await check(set.Client(host, shard), shard, host);
         }
     }
 }

@@ -30,8 +30,8 @@ internal sealed record ProductBuild(string Source, string Program, string Librar
     public string Compile(string folder, Type main, params Type[] others)
     {
         var here = Path.Combine(Repository.Root, "Raft.Specs", "Tools");
-        var sources = others.Prepend(main).Select(type =>
-            File.ReadAllText(Directory.GetFiles(here, $"{type.Name}.cs", SearchOption.AllDirectories).Single()));
+        var sources = others.Prepend(main).Select(type => type.Name.Split('`')[0]).Select(name =>
+            File.ReadAllText(Directory.GetFiles(here, $"{name}.cs", SearchOption.AllDirectories).Single()));
         return Compile(folder, main.Name, [.. sources, $"return await {main.FullName}.Run(args[0]);"]);
     }
 

@@ -1,116 +1,36 @@
-using System.Net;
-using System.Text.Json.Nodes;
-using Akka.Actor;
-using Akka.Hosting;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Raft.Actors;
-using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// A user's web applications with a placed set of <see cref="Tally"/>. It writes the frozen folders of a set that has
+/// Writes the frozen folders of two placed sets, of <see cref="Tally"/> and of <see cref="TableErrands"/>. Each has
 /// grown from three hosts to four, so three replicas have moved. Each shard has a command from before and after that.
 /// </summary>
-/// <param name="data">The folder with a subfolder for each host.</param>
-/// <param name="ports">The port of each host.</param>
-internal sealed class FrozenPlacement(string data, int[] ports) : IAsyncDisposable
+internal static class FrozenPlacement
 {
-    /// <summary>The name of the set, and of the folder with its hosts.</summary>
-    public const string Name = "tally", Folder = "placed";
+    /// <summary>The name of both sets, and the folders with their hosts.</summary>
+    public const string Name = "tally", Folder = "placed", TablesFolder = "placed-tables";
 
     public const int Hosts = 4, Shards = 4;
 
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(4);
-
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = MaxWait };
-    private readonly List<WebApplication> _apps = [];
-
     public static async Task<int> Run(string folder)
     {
-        await using var set = new FrozenPlacement(Path.Combine(folder, Folder), [21883, 21884, 21885, 21886]);
-        await set.GrowTo(3);
-        await Until(async () =>
-            (await set._http.PostAsync(set.Url("v1/bootstrap?timeout=3m"), null)).IsSuccessStatusCode);
-        await set.Settled();
-        for (var shard = 1; shard <= Shards; shard++)
-            await set.Client(0, shard).Send(new Tally.Add(shard));
-        await set.GrowTo(Hosts);
-        await set.Settled();
-        for (var shard = 1; shard <= Shards; shard++)
-            await set.Client(0, shard).Send(new Tally.Add(10 * shard));
+        await Write<Tally>(Path.Combine(folder, Folder), amount => new Tally.Add(amount));
+        await Write<TableErrands>(Path.Combine(folder, TablesFolder), amount => new TableErrands.NoteOnce($"{amount}"));
         return 0;
     }
 
-    /// <summary>Starts the next hosts, which are named n0, n1 and so on.</summary>
-    public async Task GrowTo(int hosts)
+    /// <summary>Each shard gets the command for its number, and later that for ten times as much.</summary>
+    private static async Task Write<TMachine>(string data, Func<int, IRaftCommand<long>> commandOf)
+        where TMachine : RaftMachine
     {
-        while (_apps.Count < hosts)
-        {
-            _apps.Add(Build(_apps.Count));
-            await _apps[^1].StartAsync();
-        }
-    }
-
-    /// <summary>Waits until placement has nothing to do, and each host has its share of the replicas.</summary>
-    public Task Settled() => Until(async () =>
-        JsonNode.Parse(await _http.GetStringAsync(Url($"sets/{Name}/v1/status")))!["placement"] is { } placement
-        && (string?)placement["state"] == "settled"
-        && placement["hosts"]!.AsArray().Count(host => (int)host!["replicas"]! == 3 * Shards / _apps.Count)
-            == _apps.Count);
-
-    public IRaftClient<Tally> Client(int host, int shard) =>
-        RaftGroups.Get(_apps[host].Services.GetRequiredService<ActorSystem>())
-            .Find($"{Name}-{shard}")!.Client.For<Tally>(MaxWait);
-
-    public async ValueTask DisposeAsync()
-    {
-        _http.Dispose();
-        await Task.WhenAll(_apps.Select(app => app.StopAsync()));
-        foreach (var app in _apps)
-            await app.DisposeAsync();
-    }
-
-    private static async Task Until(Func<Task<bool>> isDone)
-    {
-        using var late = new CancellationTokenSource(MaxWait);
-        while (!await isDone())
-            await Task.Delay(250, late.Token);
-    }
-
-    private Uri Url(string route) => new($"{_apps[0].Urls.Single()}/raft/{route}");
-
-    private WebApplication Build(int host)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.Listen(IPAddress.Loopback, 0));
-        builder.Configuration.AddCommandLine(
-        [
-            $"--raft:node=n{host}", $"--raft:dataFolder={Path.Combine(data, $"n{host}")}", "--raft:founders=none",
-            "--raft:autopilot:enabled=true", "--raft:autopilot:replicas=3", "--raft:autopilot:interval=250ms",
-            "--raft:autopilot:stabilisation=1s", "--raft:electionTimeout:min=1s", "--raft:electionTimeout:max=2s",
-        ]);
-        var cluster = $$"""
-            akka.loglevel = WARNING
-            akka.actor.provider = cluster
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{ports[host]}} }
-            akka.cluster {
-              roles = [raft]
-              seed-nodes = ["akka.tcp://shop@127.0.0.1:{{ports[0]}}"]
-              downing-provider-class = ""
-            }
-            """;
-        builder.Services.AddRouting().AddAkka("shop", akka => akka
-            .WithActorRefProvider(ProviderSelection.Cluster.Instance)
-            .AddHocon(cluster, HoconAddMode.Prepend)
-            .WithRaftRemoting(builder.Configuration.GetSection("raft"))
-            .WithRaftShards<Tally>(Name, Shards, builder.Configuration.GetSection("raft"), _ => ""));
-        var app = builder.Build();
-        app.MapRaft().AllowAnonymous();
-        return app;
+        await using var set = new PlacedHosts<TMachine>(data, [21883, 21884, 21885, 21886]);
+        await set.Found();
+        for (var shard = 1; shard <= Shards; shard++)
+            await set.Client(0, shard).Send(commandOf(shard));
+        await set.GrowTo(Hosts);
+        await set.Settled();
+        for (var shard = 1; shard <= Shards; shard++)
+            await set.Client(0, shard).Send(commandOf(10 * shard));
     }
 }
