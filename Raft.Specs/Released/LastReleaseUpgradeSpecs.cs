@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Raft.Specs.Released;
 
-/// <summary>Three processes of the last release are upgraded under load, in each of the three uses.</summary>
+/// <summary>Three processes of the last release are upgraded under load, in each of the four uses.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class LastReleaseUpgradeSpecs(ITestOutputHelper output)
 {
@@ -13,34 +13,48 @@ public sealed class LastReleaseUpgradeSpecs(ITestOutputHelper output)
 
     [Fact]
     public Task A_machine_keeps_every_write_timer_and_effect_through_an_upgrade_and_killed_leaders() =>
-        Upgrade(WritingPrograms.Start(Release.Last, isJournal: false));
+        Upgrade(WritingPrograms.Start(Release.Last, WritingNode.Kind.Machine));
 
     [Fact]
     public Task The_journal_keeps_every_event_through_an_upgrade_and_killed_leaders() =>
-        Upgrade(WritingPrograms.Start(Release.Last, isJournal: true));
+        Upgrade(WritingPrograms.Start(Release.Last, WritingNode.Kind.Journal));
 
-    /// <summary>The leader is killed once while the versions are mixed, and once after the upgrade.</summary>
-    private async Task Upgrade(Task<IWritingCluster> start)
+    [Fact]
+    public Task Tables_keep_every_row_receipt_timer_and_effect_through_an_upgrade_and_a_rollback() =>
+        Upgrade(WritingPrograms.Start(Release.Last, WritingNode.Kind.Tables), rollsBack: true);
+
+    /// <summary>
+    /// Replaces one node at a time, and the first leader last. Whoever leads is killed once while the versions are
+    /// mixed, and once at the end.
+    /// </summary>
+    private static async Task Deploy(IWritingCluster cluster, bool isRelease)
     {
-        await using var cluster = await start;
-        await cluster.WritesContinue();
-        var (first, upgraded) = (await cluster.Leader(), new HashSet<int>());
+        var (first, replaced) = (await cluster.Leader(), new HashSet<int>());
         foreach (var node in MixedCluster.Members.OrderBy(node => node == first))
         {
-            upgraded.Add(node);
+            replaced.Add(node);
             await Restart(node, cluster.Stop);
-            if (upgraded.Count != 2)
+            if (replaced.Count != 2)
                 await Restart(await cluster.Leader(), cluster.Kill);
         }
-
-        output.WriteLine($"{await cluster.AssertNothingIsLost()} writes are on all nodes");
 
         async Task Restart(int node, Func<int, Task> end)
         {
             await end(node);
             await cluster.WritesContinue();
-            await cluster.Return(node, isReleased: !upgraded.Contains(node));
+            await cluster.Return(node, isReleased: replaced.Contains(node) == isRelease);
             await cluster.WritesContinue();
         }
+    }
+
+    private async Task Upgrade(Task<IWritingCluster> start, bool rollsBack = false)
+    {
+        await using var cluster = await start;
+        await cluster.WritesContinue();
+        await Deploy(cluster, isRelease: false);
+        if (rollsBack)
+            await Deploy(cluster, isRelease: true);
+
+        output.WriteLine($"{await cluster.AssertNothingIsLost()} writes are on all nodes");
     }
 }

@@ -15,7 +15,7 @@ internal sealed class WritingPrograms : IWritingCluster
     private readonly string _released, _present;
     private int _questions;
 
-    private WritingPrograms(ProductBuild release, bool isJournal)
+    private WritingPrograms(ProductBuild release, WritingNode.Kind kind)
     {
         _released = Compile(release, "released");
         _present = Compile(ProductBuild.Present, "present");
@@ -24,7 +24,7 @@ internal sealed class WritingPrograms : IWritingCluster
         {
             var data = Path.Combine(_folder, $"node-{node}").Replace('\\', '/');
             var members = string.Join(", ", ports.Select((port, i) => $"node-{i + 1} = \"127.0.0.1:{port}\""));
-            var settings = isJournal
+            var settings = kind == WritingNode.Kind.Journal
                 ? $"{RaftPersistence.JournalId}.data-folder = \"{data}\"\n"
                     + $"raft {{ node = node-{node}, members {{ {members} }} }}"
                 : EmbeddedNode.Configure(_folder, node - 1, ports);
@@ -34,19 +34,20 @@ internal sealed class WritingPrograms : IWritingCluster
                   actor.provider = remote
                   remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{ports[node - 1]}} }
                 }
+                kind = {{kind}}
                 raft.secret.text = "only for these specs"
                 {{settings}}
                 {{UpgradePace.Shared.Elections}}
                 """);
         }
 
-        string Compile(ProductBuild build, string name) =>
-            build.Compile(Path.Combine(_folder, name), typeof(WritingNode), typeof(Errands), typeof(Scribe));
+        string Compile(ProductBuild build, string name) => build.Compile(
+            Path.Combine(_folder, name), typeof(WritingNode), typeof(Errands), typeof(TableErrands), typeof(Scribe));
     }
 
-    public static async Task<IWritingCluster> Start(Release release, bool isJournal)
+    public static async Task<IWritingCluster> Start(Release release, WritingNode.Kind kind)
     {
-        var cluster = new WritingPrograms(await release.Build(), isJournal);
+        var cluster = new WritingPrograms(await release.Build(), kind);
         foreach (var node in MixedCluster.Members)
             await cluster.Return(node, isReleased: true);
         return cluster;

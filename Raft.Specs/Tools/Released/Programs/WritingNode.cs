@@ -11,10 +11,11 @@ using Raft.Persistence;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// A user's program with a node of <see cref="Errands"/> or of the journal for persistent actors. It writes unique
-/// texts all the time, and prints each one that the group has promised to keep. It ends with its standard input.
+/// A user's program with a node of <see cref="Errands"/>, of <see cref="TableErrands"/> or of the journal for
+/// persistent actors. It writes unique texts all the time, and prints each one that the group has promised to keep. It
+/// ends with its standard input.
 /// </summary>
-internal sealed class WritingNode(ActorSystem system, string name, bool isJournal)
+internal sealed class WritingNode(ActorSystem system, string name, WritingNode.Kind kind)
 {
     /// <summary>Begins a line with an acknowledged text.</summary>
     public const string Wrote = "wrote ";
@@ -26,21 +27,29 @@ internal sealed class WritingNode(ActorSystem system, string name, bool isJourna
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30), Think = TimeSpan.FromMilliseconds(50);
 
-    private readonly RaftClient _client = isJournal
-        ? RaftPersistence.Get(system).Client
-        : RaftGroups.Get(system)
-            .Start(Errands.Group, () => new Errands((text, _) => Task.FromResult($"delivered {text}"))).Client;
+    private readonly RaftClient _client = kind switch
+    {
+        Kind.Journal => RaftPersistence.Get(system).Client,
+        Kind.Tables => RaftGroups.Get(system).Start(Errands.Group, () => new TableErrands()).Client,
+        _ => RaftGroups.Get(system)
+            .Start(Errands.Group, () => new Errands((text, _) => Task.FromResult($"delivered {text}"))).Client,
+    };
 
     private IActorRef? _scribe;
 
-    /// <param name="file">The configuration of its system. It runs the journal if that has a data folder.</param>
+    public enum Kind { Machine, Tables, Journal }
+
+    private IRaftClient<RaftMachine> Typed =>
+        kind == Kind.Tables ? _client.For<TableErrands>(MaxWait) : _client.For<Errands>(MaxWait);
+
+    /// <param name="file">The configuration of its system, in which <c>kind</c> says what it runs.</param>
     public static async Task<int> Run(string file)
     {
         var config = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(file));
-        var isJournal = config.HasPath($"{RaftPersistence.JournalId}.data-folder");
+        var kind = Enum.Parse<Kind>(config.GetString("kind"));
         using var system = ActorSystem.Create(
-            "shop", isJournal ? config.WithFallback(RaftPersistence.DefaultConfig()) : config);
-        var node = new WritingNode(system, config.GetString("raft.node"), isJournal);
+            "shop", kind == Kind.Journal ? config.WithFallback(RaftPersistence.DefaultConfig()) : config);
+        var node = new WritingNode(system, config.GetString("raft.node"), kind);
         using var end = new CancellationTokenSource();
         var writes = node.Write(end.Token);
         while (Console.ReadLine() is { } line)
@@ -57,10 +66,9 @@ internal sealed class WritingNode(ActorSystem system, string name, bool isJourna
     private async Task<IEnumerable<string>> Answer(string question) => question switch
     {
         AskRole => [$"{(await _client.Status(MaxWait)).Role}"],
-        AskContent when isJournal => await system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
+        AskContent when kind == Kind.Journal => await system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
             .CurrentAllEvents().Select(one => $"{one.Event}").RunWith(Sink.Seq<string>(), system),
-        AskContent => (await _client.For<Errands>(MaxWait).TryRead(new Errands.AllNotes(), ReadConsistency.Stale))
-            .Value ?? [],
+        AskContent => (await Typed.TryRead(new Errands.AllNotes(), ReadConsistency.Stale)).Value ?? [],
         _ => [],
     };
 
@@ -72,7 +80,7 @@ internal sealed class WritingNode(ActorSystem system, string name, bool isJourna
             try
             {
                 var text = $"{name}-{run:n}-{number}";
-                await (isJournal ? Persist(text) : Send(text));
+                await (kind == Kind.Journal ? Persist(text) : Send(text));
                 if (number % SnapshotEvery == 0)
                     await _client.TakeSnapshot(MaxWait, CancellationToken.None);
             }
@@ -96,8 +104,16 @@ internal sealed class WritingNode(ActorSystem system, string name, bool isJourna
     // An acknowledged timer or effect is a promise of a later note.
     private async Task Send(string text)
     {
-        var errands = _client.For<Errands>(MaxWait);
-        await errands.Send(new Errands.Note(text));
+        var errands = Typed;
+        if (kind == Kind.Tables)
+        {
+            // The first command goes to every later leader too. Only its receipt keeps it from adding another note.
+            await errands.Send(new TableErrands.NoteOnce($"{name}-first"));
+            Console.WriteLine($"{Wrote}{name}-first");
+            await errands.Send(new TableErrands.NoteOnce(text));
+        }
+        else
+            await errands.Send(new Errands.Note(text));
         Console.WriteLine(Wrote + text);
         await errands.Send(new Errands.Remind(text, DelayMs: 2_000));
         Console.WriteLine($"{Wrote}rang {text}");
