@@ -73,6 +73,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public string? Warning => _applied.Binding.Warning;
 
+    public LocalTimes LocalTimes => _release.LocalTimes;
+
     public ReadOnlyMemory<byte> Declaration { get; }
 
     public bool IsDeclared { get; set; }

@@ -38,6 +38,8 @@ internal sealed class TableRelease(Handlers handlers)
 
     public Dictionary<(int Version, string Path), TableFill> Fills { get; } = [];
 
+    public LocalTimes LocalTimes { get; } = new();
+
     /// <summary>The shape of a type in this release. It is thread-safe.</summary>
     public Shape ShapeOf(Type type) => Shapes.GetOrCreateValue(Format)
         .GetOrAdd(type, static (one, format) => new ShapeDescriber(format, isForCatalog: true).Of(one), Format);

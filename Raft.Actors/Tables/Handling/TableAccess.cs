@@ -14,6 +14,8 @@ internal sealed class TableAccess(
     TableRelease release, Shape shape, Type keyType, Type rowType, Dictionary<string, TableIndex> indexes)
 {
     private readonly bool _hasEnumKey = KeyOrder.HasEnum(keyType);
+    private readonly string _keyPath = $"{shape.Name}[key]";
+    private readonly LocalTimes? _localTimes = LocalTimes.CanOccurIn(shape) ? release.LocalTimes : null;
 
     public string Name => shape.Name;
 
@@ -42,6 +44,7 @@ internal sealed class TableAccess(
             throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
             throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
+        _localTimes?.Check(json, shape.Parts[0], _keyPath);
         Write(tables, name, json, old, row);
         tables.Writes(shape);
 
@@ -82,8 +85,9 @@ internal sealed class TableAccess(
     /// <summary>The <see cref="KeyBytes"/> of a bound.</summary>
     /// <param name="bound">The bound.</param>
     /// <param name="own">The shape of what it is compared with. A property can give an enum other names.</param>
-    public ReadOnlySpan<byte> BytesOf(object? bound, Shape own) =>
-        WriteBound(new CompactWriter(), bound, own).Written.Span;
+    /// <param name="values">Gets the start of the bound and of each value in it that is not null.</param>
+    public ReadOnlySpan<byte> BytesOf(object? bound, Shape own, List<(int Start, Shape Shape)>? values = null) =>
+        WriteBound(new CompactWriter(), bound, own, values).Written.Span;
 
     public object KeyIn(TableTransaction tables, Row row) =>
         Read(tables, TableRow.Of(row).Key, tables.Binding[Name].Key, keyType);
@@ -175,10 +179,11 @@ internal sealed class TableAccess(
         }
     }
 
-    private CompactWriter WriteBound(CompactWriter to, object? value, Shape own)
+    private CompactWriter WriteBound(CompactWriter to, object? value, Shape own, List<(int, Shape)>? values)
     {
         if (value is null)
             return to.Byte(KeyBytes.Null);
+        values?.Add((to.Written.Length, own));
         if (own.Kind == ShapeKind.Atom)
             return to.Key(StoredJson.Parse(release.Format.WriteValue(value, own.Source!)), own);
         to.Byte(KeyBytes.NotNull);
@@ -186,7 +191,7 @@ internal sealed class TableAccess(
             return to.Characters(own.Parts.FirstOrDefault(one => one.CodeName == $"{value}")?.Name ?? $"{value}")
                 .Byte(0);
         foreach (var (member, part) in StoredRecord.Of(value.GetType()).Members.Zip(own.Parts))
-            WriteBound(to, member.Field.GetValue(value), part);
+            WriteBound(to, member.Field.GetValue(value), part, values);
         return to;
     }
 
@@ -223,6 +228,7 @@ internal sealed class TableAccess(
     {
         var (table, format) = (tables.Binding[Name], release.Format);
         ReadOnlyMemory<byte> json = JsonOf(tables, old, row);
+        _localTimes?.Check(json, shape.Parts[1], Name);
         try
         {
             if (format.HasConverter(rowType) && format.Read("", json, rowType) is var (copy, problem)

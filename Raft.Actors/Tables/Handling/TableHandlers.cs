@@ -86,9 +86,11 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (Bytes.DifferenceOnReading(message, written, message.GetType()) is { } difference)
             throw new CommandFailedException(difference);
         Current?.Writes(release.ShapeOf(message.GetType()));
-        return Current is { } tables
-            ? (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write()
-            : written;
+        if (Current is not { } tables)
+            return written;
+        var stored = StoredMessage.Read(written)!.Value;
+        release.LocalTimes.Check(stored.Json, release.ShapeOf(message.GetType()), stored.Name);
+        return (stored with { Revision = tables.Catalog.Revision }).Write();
     }
 
     // The code that the node calls outside of requests sees no tables.

@@ -45,6 +45,9 @@ internal sealed record TableScan
 
     private byte[] High { get; init; }
 
+    /// <summary>The stretches that an upper bound leaves out, although they lie below it.</summary>
+    private ImmutableArray<(byte[] Low, byte[] High)> Gaps { get; init; } = [];
+
     public TableScan Narrow(RangeBound bound)
     {
         if (bound.Kind == BoundKind.StartingWith)
@@ -61,15 +64,20 @@ internal sealed record TableScan
         }
 
         var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
-        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape)[1..]];
+        var values = new List<(int Start, Shape Shape)>();
+        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, values)[1..]];
+        var gaps = values.Skip(Rest.Length == 1 ? 0 : 1)
+            .Select(value => GapBelow(at, notNull.Length - 1 + value.Start, value.Shape));
         return bound.Kind switch
         {
             BoundKind.From => Between(at, High),
             BoundKind.After => Between(KeyBytes.After(at), High),
-            BoundKind.Through => Between(notNull, KeyBytes.After(at)),
-            BoundKind.Before => Between(notNull, at),
+            BoundKind.Through => Below(KeyBytes.After(at)),
+            BoundKind.Before => Below(at),
             _ => Within(at),
         };
+
+        TableScan Below(byte[] end) => Between(Low, end) with { Gaps = Gaps.AddRange(gaps) };
     }
 
     /// <summary>The rows of the table, or the entries of the index.</summary>
@@ -77,7 +85,8 @@ internal sealed record TableScan
     {
         CheckHandler();
         var stored = _columns.IsEmpty ? TableHead.Data : TableHead.Entries;
-        foreach (var position in _tables.Rows.Between(stored, Low, High, IsDescending, _asOf))
+        foreach (var position in (IsDescending ? Stretches().Reverse() : Stretches())
+            .SelectMany(one => _tables.Rows.Between(stored, one.Low, one.High, IsDescending, _asOf)))
         {
             yield return position;
             CheckHandler();
@@ -113,6 +122,41 @@ internal sealed record TableScan
         return IsDescending ? Between(Low, last) : Between([.. last, 0], High);
     }
 
+    /// <summary>
+    /// The keys that equal a bound up to one of its values, and have a null or NaN there. Those sort first, but are
+    /// neither below nor above any value, as in SQL.
+    /// </summary>
+    private static (byte[] Low, byte[] High) GapBelow(byte[] bound, int start, Shape value)
+    {
+        var lowest = bound[..(start + 1)];
+        if (value.Type is nameof(Double) or nameof(Single))
+        {
+            byte[] nan = [.. lowest, .. new CompactWriter().Integer(KeyBytes.RankOfNaN).Written.Span];
+            lowest = bound.AsSpan().StartsWith(nan) ? lowest : KeyBytes.After(nan);
+        }
+
+        return ([.. bound.AsSpan(0, start), KeyBytes.Null], lowest);
+    }
+
+    private static int Compare(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
+
+    /// <summary>The range without its gaps, in ascending order.</summary>
+    private IEnumerable<(byte[] Low, byte[] High)> Stretches()
+    {
+        var low = Low;
+        foreach (var gap in Gaps.Sort((one, other) => Compare(one.Low, other.Low)))
+        {
+            if (Compare(gap.Low, High) >= 0)
+                break;
+            // No key ends where a value should begin, so nothing lies between a prefix and its null.
+            if (Compare([.. low, KeyBytes.Null], gap.Low) < 0)
+                yield return (low, gap.Low);
+            low = Compare(gap.High, low) > 0 ? gap.High : low;
+        }
+
+        yield return (low, High);
+    }
+
     private uint ChecksumOf(ReadOnlySpan<byte> position) => Crc32C.Of(
     [
         .. Encoding.UTF8.GetBytes($"{_table.Name}:{string.Join(',', _columns)}:{(IsDescending ? '-' : '+')}"),
@@ -124,8 +168,8 @@ internal sealed record TableScan
 
     private TableScan Between(byte[] low, byte[] high) => this with
     {
-        Low = low.AsSpan().SequenceCompareTo(Low) > 0 ? low : Low,
-        High = high.AsSpan().SequenceCompareTo(High) < 0 ? high : High,
+        Low = Compare(low, Low) > 0 ? low : Low,
+        High = Compare(high, High) < 0 ? high : High,
     };
 
     private void CheckHandler()

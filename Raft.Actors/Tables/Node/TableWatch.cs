@@ -110,6 +110,8 @@ internal sealed class TableWatch(
             return HandOver(why);
         if (tables.Warning is { } warning && _warned != warning)
             observer.Warns(_warned = warning, null);
+        while (tables.LocalTimes.Warnings.TryDequeue(out var localTime))
+            observer.Warns(localTime, null);
         if (tables.Fit == TableFit.Undeclared)
             Declare();
         else if (node.ActingLeader is { } leader && node.Now >= _choreAt

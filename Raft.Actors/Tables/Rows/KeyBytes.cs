@@ -14,6 +14,9 @@ internal static class KeyBytes
     /// <summary>The first byte of each value.</summary>
     public const byte Null = 0, NotNull = 1;
 
+    /// <summary>The integer that stands for NaN, below that of any other float or double.</summary>
+    public const long RankOfNaN = long.MinValue;
+
     private const int MaxScale = 28, MaxShortLength = 0x7E;
 
     /// <summary>Whether a shape has an order. A new name for a combination of flags would move stored keys.</summary>
@@ -121,7 +124,7 @@ internal static class KeyBytes
 
     // NaN comes first, and the two zeros are one key.
     private static long Rank(double number) =>
-        double.IsNaN(number) ? long.MinValue : Math.Sign(number) * BitConverter.DoubleToInt64Bits(Math.Abs(number));
+        double.IsNaN(number) ? RankOfNaN : Math.Sign(number) * BitConverter.DoubleToInt64Bits(Math.Abs(number));
 
     // 1.0 and 1.00 are one key.
     private static BigInteger Unscaled(decimal number)

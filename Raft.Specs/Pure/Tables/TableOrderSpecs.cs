@@ -5,6 +5,7 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Pure.Tables;
 
 /// <summary>Keys and indexes of every supported type sort, compare and page as in a <c>RaftMap</c>.</summary>
+/// <remarks>Upper bounds differ for a null or NaN, so <see cref="SqlRangeSpecs"/> has those.</remarks>
 public sealed class TableOrderSpecs : TableBench
 {
     private readonly Random _random = new(2027);
@@ -27,8 +28,9 @@ public sealed class TableOrderSpecs : TableBench
         Compare(Integer<Int128>);
         Compare(Integer<UInt128>);
         Compare(() => Integer<BigInteger>() << Pick(0, 0, 900, 1000, 2100));
-        Compare(Real);
-        Compare(() => (float)Real());
+        Compare(Real, hasNulls: true);
+        Compare(() => (float)Real(), hasNulls: true);
+        Compare(() => Real() is var real && double.IsNaN(real) ? 0 : real);
         Compare(() => Pick(
             decimal.MinValue, decimal.MaxValue, 1.0m, 1.00m, 0m, -0.0m, 9m, 10.5m, Integer<long>() / 1000m,
             new decimal(_random.Next(), _random.Next(), 0, _random.Next(2) == 0, (byte)_random.Next(29))));
@@ -58,8 +60,8 @@ public sealed class TableOrderSpecs : TableBench
     [Fact]
     public void Tuples_and_records_with_nulls()
     {
-        Compare(() => (Pick(Text(), null), Pick<int?>(null, -1, 1)));
-        Compare(() => new Code(Pick(null, "", "a"), Pick<(int, bool)?>(null, (1, true), (1, false))));
+        Compare(() => (Pick(Text(), null), Pick<int?>(null, -1, 1)), hasNulls: true);
+        Compare(() => new Code(Pick(null, "", "a"), Pick<(int, bool)?>(null, (1, true), (1, false))), hasNulls: true);
     }
 
     [Fact]
@@ -123,13 +125,13 @@ public sealed class TableOrderSpecs : TableBench
         return (table, new(rows));
     }
 
-    private void Compare<T>(Func<T> next)
+    private void Compare<T>(Func<T> next, bool hasNulls = false)
         where T : notnull
     {
         var (table, map) = Fill(next);
         for (var round = 0; round < SpecRun.MutantSize(6, 12); round++)
         {
-            var (bound, kind) = (next(), round % (KeyOrder.HasEnum(typeof(T)) ? 2 : 6));
+            var (bound, kind) = (next(), round % (KeyOrder.HasEnum(typeof(T)) ? 2 : hasNulls ? 4 : 6));
             Same(table.Seek, map.Seek(), Narrow);
             Same(() => table.Seek<T>(row => row.Value), map.Seek<T, Indexed<T>, T>(row => row.Value), Narrow);
             Same(
