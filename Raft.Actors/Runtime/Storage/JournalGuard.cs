@@ -111,7 +111,9 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
                 OutdateCopies: () => Claim(journal, id, outdatesCopies: true), AwaitsBound: true);
         var inside = $"{Path.GetFileName(events.File)}/{events.Name}";
         return JournalEvidence.MayBeElsewhere(MarkOf(id), inside, ledger, position)
-            ? throw new ConfigurationException(Refusal(id))
+            ? throw new ConfigurationException(
+                $"{Refusal(id)}. If the journal has always been in this folder, and 0.6.0 has used it last, it is only "
+                + "damaged: start this node with 0.6.0 until a leader has caught it up, and then upgrade it")
             : new(inside);
     }
 

@@ -15,25 +15,41 @@ internal static class RollbackJournal
 
     /// <summary>Whether a database is half created: it has no room for a table, in its file or in its log.</summary>
     /// <param name="database">The path of the database, or of a link to it.</param>
-    public static bool IsOfNewDatabase(string database)
+    public static bool IsOfNewDatabase(string database) => HasOutgrownCreation(database) == false;
+
+    /// <summary>Refuses the journal of a database's creation beside its later content.</summary>
+    /// <param name="database">The path of the database, without links.</param>
+    /// <exception cref="InvalidDataException">SQLite would roll the database back to its first page.</exception>
+    public static void Check(string database)
+    {
+        if (HasOutgrownCreation(database) == true)
+            throw new InvalidDataException(
+                $"{database}-journal is from the creation of this database, and would empty it. If this folder was "
+                + "copied over an earlier copy, copy it again into an empty folder. Otherwise check the disk");
+    }
+
+    /// <summary>Whether a database has room for a table; null unless it has the journal of its creation.</summary>
+    private static bool? HasOutgrownCreation(string database)
     {
         try
         {
+            // Another connection may be creating the database, which grows only after its journal is gone.
             var file = new FileInfo(SqliteFile.TargetOf(database) ?? database);
-            var journal = new FileInfo(file.FullName + "-journal");
-            var log = new FileInfo(file.FullName + "-wal");
-            if (!journal.Exists || log is { Exists: true, Length: > WriteAheadLog.HeaderSize })
-                return false;
+            var hasLog = new FileInfo(file.FullName + "-wal") is { Exists: true, Length: > WriteAheadLog.HeaderSize };
+            var (length, journal) = (file.Length, new FileInfo(file.FullName + "-journal"));
+            if (!journal.Exists)
+                return null;
             using var stream = journal.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             Span<byte> header = stackalloc byte[HeaderSize];
             stream.ReadExactly(header);
-            return BinaryPrimitives.ReadUInt64BigEndian(header) == Magic
-                && BinaryPrimitives.ReadUInt32BigEndian(header[EarlierPagesAt..]) <= 1
-                && file.Length <= BinaryPrimitives.ReadUInt32BigEndian(header[PageSizeAt..]);
+            if (BinaryPrimitives.ReadUInt64BigEndian(header) != Magic
+                || BinaryPrimitives.ReadUInt32BigEndian(header[EarlierPagesAt..]) > 1)
+                return null;
+            return hasLog || length > BinaryPrimitives.ReadUInt32BigEndian(header[PageSizeAt..]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false;       // SQLite writes no page before the header is durable, and reports any other problem
+            return null;        // SQLite writes no page before the header is durable, and reports any other problem
         }
     }
 }

@@ -142,6 +142,9 @@ internal static class SqliteFile
             // Opening reads nothing yet. It resolves links, and SQLite keeps the log beside their target.
             connection.Open();
             WriteAheadLog.Check(connection.DataSource);
+            RollbackJournal.Check(connection.DataSource);
+            if (file is null)                   // any other file is written once, and then renamed
+                WriteAheadLog.KeepFile(connection.Handle!);
             SetUp(connection.DataSource, pageBytes, connection.Run);
             connection.LimitLog(logBytes);
             connection.Run($"PRAGMA cache_size = -{CacheKiB}");

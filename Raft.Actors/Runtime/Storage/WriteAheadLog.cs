@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using Raft.Actors.Storage.State;
+using SQLitePCL;
 
 namespace Raft.Actors.Storage;
 
@@ -20,6 +22,20 @@ internal static class WriteAheadLog
 
     private const int FrameHeaderSize = 24, SectorSize = 512;
     private const uint Magic = 0x377f0682;
+    private const int Persist = 10;             // SQLITE_FCNTL_PERSIST_WAL
+
+    /// <summary>
+    /// Makes a connection empty the log when it closes, instead of deleting it. A copy of the stopped folder then
+    /// overwrites the log of an earlier copy, which SQLite would otherwise replay over the newer database.
+    /// </summary>
+    public static void KeepFile(sqlite3 database)
+    {
+        nint isOn = 1;
+        // SQLite empties a log that it keeps only if that has a limit. Without its functions, the log stays as it is.
+        raw.sqlite3_exec(database, "PRAGMA journal_size_limit = 0");
+        if (SqliteFunctions.OfProcess()?.Control(database, 0, Persist, ref isOn) != raw.SQLITE_OK)
+            raw.sqlite3_db_config(database, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+    }
 
     /// <summary>Checks the log of a database that no process has open.</summary>
     /// <param name="database">The path of the database. It needs no log.</param>

@@ -98,9 +98,13 @@ internal sealed class Database : IDisposable
 
     public void Dispose()
     {
+        if (_handle.IsClosed)
+            return;
         // The last connection would empty the log, and that may be the one of a backup.
-        if (Checksums.NeedLog && !_handle.IsClosed)
+        if (Checksums.NeedLog)
             raw.sqlite3_db_config(_handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+        else
+            WriteAheadLog.KeepFile(_handle);
         _handle.Dispose();
     }
 }

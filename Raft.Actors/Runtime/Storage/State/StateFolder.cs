@@ -21,7 +21,7 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, TFi
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
     public TFile? Open()
     {
-        foreach (var number in Numbers().OrderDescending())
+        foreach (var number in Numbers(Ending).OrderDescending())
         {
             _highest = Math.Max(_highest, number);
             var found = open(PathOf(number));
@@ -62,10 +62,11 @@ internal class StateFolder<TFile>(string folder, string prefix, Func<string, TFi
     /// <summary>Deletes all files.</summary>
     public void Clear() => Numbers().ForEach(Delete);
 
-    private List<int> Numbers() => !Directory.Exists(folder) ? [] :
+    /// <summary>Includes the states of which only a companion is left: 0.6.0 deletes no saved checksums.</summary>
+    private List<int> Numbers(string ending = Ending + "*") => !Directory.Exists(folder) ? [] :
     [
-        .. Directory.GetFiles(folder, $"{prefix}*{Ending}")
-            .Select(path => Path.GetFileName(path)[prefix.Length..^Ending.Length])
+        .. Directory.GetFiles(folder, $"{prefix}*{ending}")
+            .Select(path => Path.GetFileNameWithoutExtension(path)[prefix.Length..]).Distinct()
             .Where(name => int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out _))
             .Select(name => int.Parse(name, CultureInfo.InvariantCulture)),
     ];

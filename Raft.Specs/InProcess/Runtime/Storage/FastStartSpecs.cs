@@ -18,6 +18,20 @@ public sealed class FastStartSpecs : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public void The_checksums_of_a_state_that_an_earlier_release_has_replaced_are_deleted()
+    {
+        Rows<TableHead>(1);
+        var left = SavedChecksums.PathOf(Path.Combine(_folder, "state-7.db"));
+        File.Copy(SavedChecksums.PathOf(Place), left);
+        var folder = RowFile<TableHead>.FolderAt(_folder);
+
+        folder.Open()!.Dispose();
+        folder.DeleteOthers();
+
+        Assert.Equal((false, true), (File.Exists(left), File.Exists(SavedChecksums.PathOf(Place))));
+    }
+
     [Theory]
     [InlineData("tables")]
     [InlineData("journal")]

@@ -64,6 +64,23 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
         Assert.Throws<ConfigurationException>(() => Files.Guard!.RequireFile(DiskNode.PersistenceId));
     }
 
+    /// <summary>The first pass of a copy has met the creation, and the second one has deleted nothing.</summary>
+    [Fact]
+    public async Task The_rollback_journal_of_an_earlier_copy_does_not_empty_the_journal()
+    {
+        _node.Start();
+        await _node.Set("x", "1");
+        await _node.Stop();
+        var whole = await File.ReadAllBytesAsync(_node.Journal);
+        Interrupt(_node.Journal, "", pagesLeft: 1);
+        await File.WriteAllBytesAsync(_node.Journal, whole);
+
+        _node.Start();
+
+        Assert.Contains("copy it again into an empty folder", await _node.ReasonOfEnd());
+        Assert.Equal(whole, OpenFile.Read(_node.Journal));
+    }
+
     /// <summary>Leaves the rollback journal of an open transaction, and pages that never reached the disk.</summary>
     private void Interrupt(string file, string committed, int pagesLeft)
     {
