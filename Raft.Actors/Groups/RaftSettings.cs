@@ -86,6 +86,7 @@ public sealed record RaftSettings : NodeSettings
             Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
             AcceptsLostEntries = read.Switch("accept-lost-entries"),
+            VotesByMark = read.Switch("vote-by-mark"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),

@@ -46,9 +46,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         }
     }
 
-    /// <summary>Whether most voters respond with their data, even if they cannot reach each other.</summary>
-    internal bool HasMajority =>
-        Latest is { LastIndex: > 0 } latest && VotersOf(latest) is var (all, down) && 2 * down.Count < all.Count;
+    /// <summary>Whether most voters respond with their data and may vote, even if they are cut off.</summary>
+    internal bool HasMajority => Latest is { LastIndex: > 0 } latest && VotersOf(latest) is var (all, down)
+        && 2 * all.Except(down).Except(Withholding).Count() > all.Count;
 
     /// <summary>The node to ask for the problems of all members, or null if none has a list.</summary>
     internal NodeView? Collector => ByInformation.FirstOrDefault(status => status.Problems is not null) is { } best
@@ -140,6 +140,10 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             return $"No leader: {up} of {voters.Count} voters respond, but a certificate is refused. Correct that.";
         if (up >= needed && Problems.Any(one => ProblemCodes.Find(one.Code) == ProblemCode.Quarantined))
             return $"No leader: {up} of {voters.Count} voters respond, but some are quarantined. Restart those.";
+        var mute = voters.Except(down).Intersect(Withholding).Order(StringComparer.Ordinal).ToList();
+        if (up >= needed && up - mute.Count < needed)
+            return $"No leader: {up} of {voters.Count} voters respond, but {string.Join(", ", mute)} may not vote yet, "
+                + $"and {needed} votes are needed.{(down is [] ? "" : $" Down: {string.Join(", ", down)}.")}";
         return up < needed
             ? $"No leader: {up} of {voters.Count} voters {(up == 1 ? "responds" : "respond")}, {needed} are needed. "
                 + $"Down: {string.Join(", ", down)}."
@@ -169,6 +173,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
     private static bool HasReasonToWait(StatusBody empty) => empty.Problems?.Any(one => one.Member == empty.Node
         && ProblemCodes.Find(one.Code) is ProblemCode.NotFounded or ProblemCode.MemberNotAdded or ProblemCode.DiskLost)
         ?? empty.Problem != "No leader is known.";
+
+    private IEnumerable<string> Withholding => Collected.Concat(ByInformation).SelectMany(one => one.Problems ?? [])
+        .Where(one => one.Code == ProblemCode.VoteWithheld.Name()).Select(one => one.Member!);
 
     private StatusBody? Latest => ByInformation.FirstOrDefault();
 

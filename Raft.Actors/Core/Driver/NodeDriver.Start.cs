@@ -45,11 +45,8 @@ internal sealed partial class NodeDriver
         long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null,
         JournalPlace journal = default)
     {
-        _mark.Place = journal with
-        {
-            Consent = Settings.AcceptsLostEntries ? null : journal.Consent,
-            AwaitsBound = journal.AwaitsBound || Abilities.WritesResults,
-        };
+        _mark.Place = journal with { Consent = Settings.AcceptsLostEntries ? null : journal.Consent };
+        _mark.AwaitsBound = !Settings.VotesByMark || journal.Consent is not null || Abilities.WritesResults;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
@@ -148,7 +145,7 @@ internal sealed partial class NodeDriver
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
-        if (_start.Lost is not null && _mark.Place.AwaitsBound)
+        if (_start.Lost is not null && _mark.AwaitsBound)
             replica.Lost.AwaitBound(_start.Lost.LastMembers);
         replica.Founding.HostVeto = _hostVeto;
         replica.Founding.Veto = _veto;

@@ -78,17 +78,39 @@ internal static class RecoveryEvents
     }
 
     /// <summary>Creates the event that gives the members new addresses.</summary>
+    /// <remarks>The mark may name members that only the lost entries have added.</remarks>
     /// <exception cref="InvalidDataException">The node knows no members, or not one of these.</exception>
-    public static RecoveryForced Move(Ledger ledger, IReadOnlyList<Member> members, string note)
+    public static RecoveryForced Move(
+        Ledger ledger, IReadOnlyList<Member> members, string note, HighWaterMark? mark = null)
     {
         var current = ledger.Configuration;
         if (current.Members.IsEmpty)
             throw new InvalidDataException("the node is not a member of a cluster yet, so it knows no addresses");
-        if (members.FirstOrDefault(member => !current.IsMember(member.Node)) is { } unknown)
+        var known = MembersOf(ledger, mark);
+        if (members.FirstOrDefault(member => !known.Contains(member.Node)) is { } unknown)
             throw new InvalidDataException(
-                $"{unknown.Node} is not a member. The members are {string.Join(", ", current.Members.Keys)}");
+                $"{unknown.Node} is not a member. The members are {string.Join(", ", known)}");
         return new RecoveryForced(Reconfiguration.Move(current, ClusterConfiguration.Of(members)), note);
     }
+
+    /// <summary>The members whose addresses a stopped node has stored.</summary>
+    public static List<NodeId> MembersOf(Ledger ledger, HighWaterMark? mark) =>
+        [.. ledger.Configuration.Members.Keys.Union(RecoveryPlan.MarkedMembers(mark, ledger)?.Members.Keys ?? [])];
+
+    /// <summary>
+    /// The mark to save before a tool appends an event. That event must not hide a loss by filling its gap, and a node
+    /// that has lost entries looks for its peers at the addresses in its mark.
+    /// </summary>
+    /// <param name="mark">The mark of this disk and epoch.</param>
+    /// <param name="position">The number of the journal's last event.</param>
+    /// <param name="moved">The members that get new addresses.</param>
+    public static HighWaterMark MarkBefore(HighWaterMark mark, long position, IReadOnlyList<Member> moved) => mark with
+    {
+        Position = mark.Position > position ? long.MaxValue : mark.Position,
+        LastMembers = mark.LastMembers is { } last && moved.Count > 0
+            ? Reconfiguration.Move(last, ClusterConfiguration.Of(moved))
+            : mark.LastMembers,
+    };
 
     /// <summary>Creates the event that skips a command.</summary>
     /// <exception cref="InvalidDataException">The log has no command at this index.</exception>

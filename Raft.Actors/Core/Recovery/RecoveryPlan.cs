@@ -111,7 +111,7 @@ internal sealed record RecoveryPlan(
     };
 
     /// <summary>The members in the mark after a loss, or null. The lost entries may have changed the members.</summary>
-    private static ClusterConfiguration? MarkedMembers(HighWaterMark? mark, Ledger ledger) =>
+    public static ClusterConfiguration? MarkedMembers(HighWaterMark? mark, Ledger ledger) =>
         EventOrigin.LossOf(mark, ledger) is null ? null : mark!.LastMembers;
 
     private IEnumerable<RecoveryFinding> FindingsOf(string group, Ledger ledger, HighWaterMark? mark)
@@ -123,8 +123,8 @@ internal sealed record RecoveryPlan(
             yield return new(RecoveryState.Empty, "has no data here");
         else if (RecoveryEvents.RemovalOf(last, Node.Node) is { } removal)
             yield return new(RecoveryState.Removed, "was removed", $"{removal}. Use it only if they are all lost");
-        // A node that has stored its members in the mark does not vote after a loss while another voter is gone.
-        var gone = marked is not null ? Lost?.Append(Node.Node) : Lost;
+        // After a loss the node does not vote while another voter is gone. If it ignores the setting, its mark says so.
+        var gone = marked is not null || (lost is not null && !Node.VotesByMark) ? Lost?.Append(Node.Node) : Lost;
         if (gone is not null && !isRecovered && new[] { last.Voters, last.Outgoing }
             .All(voters => voters.IsEmpty || 2 * voters.Except(gone).Count > voters.Count))
             yield return new(RecoveryState.Intact, "keeps its majority");

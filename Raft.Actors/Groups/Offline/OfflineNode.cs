@@ -135,7 +135,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged, or the log has no command at this index.
     /// </exception>
     public Task<JournalReport> Skip(long index, string note) =>
-        Append(ledger => RecoveryEvents.Skip(ledger.Log, index, note));
+        Append((ledger, _) => RecoveryEvents.Skip(ledger.Log, index, note), moved: []);
 
     /// <summary>
     /// Gives the members of a stopped cluster new addresses. The node keeps its data and its membership. Do this on all
@@ -147,7 +147,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The journal is damaged, or the node is in no cluster, or one of the members is not in it.
     /// </exception>
     public Task<JournalReport> Move(IReadOnlyList<Member> members, string note) =>
-        Append(ledger => RecoveryEvents.Move(ledger, members, note));
+        Append((ledger, mark) => RecoveryEvents.Move(ledger, members, note, mark), members);
 
     /// <summary>
     /// Restores a backup into this node's empty data folder. Start the other members with empty folders: the group
@@ -334,11 +334,16 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         await ForeignEvents.Find(system, group, settings).ConfigureAwait(false) is { } found
         && (found.Snapshot is null || DamageOf(found.Snapshot, found.Report.Ledger) is null) ? found : null;
 
-    private Task<JournalReport> Append(Func<Ledger, RaftEvent> next) => Change(ledger =>
+    private async Task<JournalReport> Append(Func<Ledger, HighWaterMark?, RaftEvent> next, IReadOnlyList<Member> moved)
     {
+        var (ledger, position, _) = await Change(_ => []).ConfigureAwait(false);
         RequireOwnJournal();
-        return [next(ledger)];
-    });
+        var mark = LoadMark();
+        var happened = next(ledger, mark);
+        if (mark is not null && JournalLossDetector.BelongsTo(mark, ledger))
+            _images.SaveMark(RecoveryEvents.MarkBefore(mark, position, moved));
+        return await Change(_ => [happened]).ConfigureAwait(false);
+    }
 
     /// <summary>Only a recovery may continue with another journal.</summary>
     internal void RequireOwnJournal()

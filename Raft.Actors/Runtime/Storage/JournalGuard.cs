@@ -108,7 +108,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
             return new(
                 Consent: $"{MountAdvice}. If the entries are gone for good, start all voters once with "
                     + "raft.accept-lost-entries = on",
-                OutdateCopies: () => Claim(journal, id, outdatesCopies: true), AwaitsBound: true);
+                OutdateCopies: () => Claim(journal, id, outdatesCopies: true));
         var inside = $"{Path.GetFileName(events.File)}/{events.Name}";
         return JournalEvidence.MayBeElsewhere(MarkOf(id), inside, ledger, position)
             ? throw new ConfigurationException(

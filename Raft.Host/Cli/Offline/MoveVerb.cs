@@ -45,8 +45,8 @@ internal sealed class MoveVerb : Verb
         var isSet = count > 0 || plan.NamesSet();
         var replicas = isSet
             ? await ShardsOf(offline, count)
-            : [new(offline.Node, (await offline.Read(_ => { })).Ledger.Configuration)];
-        var known = replicas.SelectMany(one => one.Members.Members.Keys).Distinct().ToList();
+            : [new(offline.Node, await offline.Read(_ => { }))];
+        var known = replicas.SelectMany(one => one.Members).Distinct().ToList();
         var valid = isSet ? [.. known.Union(await HostsOf(offline)).Order()] : known;
         if ((isSet || valid.Count > 0) && named?.FirstOrDefault(member => !valid.Contains(member.Node)) is { } unknown)
             throw new UsageException($"{unknown.Node} is not a member. The members are {string.Join(", ", valid)}");
@@ -80,12 +80,12 @@ internal sealed class MoveVerb : Verb
         foreach (var shard in withData.Union(ShardPlace.All(offline.Plan.Group, count).Select(one => one.Group)))
         {
             var node = offline.NodeOf(shard);
-            var (ledger, _, damage) = await node.Read(_ => { });
+            var report = await node.Read(_ => { });
             // Data that is damaged, or under another node's name, is included so that the move refuses it.
-            if (damage is null && ledger.Bootstrap is not null
-                ? !ledger.Configuration.Members.IsEmpty
+            if (report is { Damage: null, Ledger.Bootstrap: not null }
+                ? !report.Ledger.Configuration.Members.IsEmpty
                 : withData.Contains(shard))
-                replicas.Add(new(node, ledger.Configuration));
+                replicas.Add(new(node, report));
         }
 
         return replicas;
@@ -107,7 +107,7 @@ internal sealed class MoveVerb : Verb
             foreach (var (node, known) in replicas)
             {
                 var report = await node.Move(
-                    [.. wanted.Where(member => known.IsMember(member.Node))], OfflineOptions.Note("move", null));
+                    [.. wanted.Where(member => known.Contains(member.Node))], OfflineOptions.Note("move", null));
                 moved.AddRange(report.Ledger.Configuration.Members.Values);
             }
         }
@@ -119,5 +119,11 @@ internal sealed class MoveVerb : Verb
         return [.. moved.DistinctBy(member => member.Node)];
     }
 
-    private sealed record StoredMembers(OfflineNode Node, ClusterConfiguration Members);
+    private sealed record StoredMembers(OfflineNode Node, List<NodeId> Members)
+    {
+        public StoredMembers(OfflineNode node, JournalReport report)
+            : this(node, RecoveryEvents.MembersOf(report.Ledger, report.Damage is null ? node.LoadMark() : null))
+        {
+        }
+    }
 }

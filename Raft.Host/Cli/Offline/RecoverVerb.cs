@@ -259,7 +259,8 @@ internal sealed class RecoverVerb : Verb
             THIS CAN LOSE DATA THAT WAS ACKNOWLEDGED{(isSet ? $", in {NamesOf(offered)}" : "")}.
             Entries that only the other nodes have are lost, also committed ones.
             Entries that {node.Name} has in {node.Folder} become committed, also those that were not before.
-            Never do this while a majority of {voters} can start again.
+            Never do this while a majority of {voters} can still elect a leader.
+            A node that reports vote-withheld does not count, if a voter that it waits for is gone for good.
             The new members: {OfflineOptions.Describe(members)}.
             """));
         var lost = string.Join(", ", offered.SelectMany(one => one.Before.Members.Keys).Distinct()

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors;
 using Raft.Actors.Client;
+using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
@@ -44,6 +45,7 @@ internal static class Faults
         ProblemCode.NotFounded => MissFounder(ward),
         ProblemCode.MemberNotAdded => ForgetToAdd(ward),
         ProblemCode.NoLeader => LoseMajority(ward),
+        ProblemCode.VoteWithheld => LoseLastEntry(ward),
         ProblemCode.Outnumbered => Outnumber(ward),
         ProblemCode.AwaitsVoters => Recover(ward),
         ProblemCode.CutOff => CutOneWay(ward),
@@ -136,6 +138,18 @@ internal static class Faults
         var down = ward.Cluster.Nodes.Except([ward.Follower]).ToList();
         down.ForEach(ward.Cluster.Crash);
         return new(ward.Follower, ward.Follower, _ => down.ForEach(node => ward.Restart(node)));
+    }
+
+    private static Fault LoseLastEntry(Ward ward)
+    {
+        var dead = ward.Start();
+        ward.Count();
+        ward.Pass(1);
+        ward.Cluster.Crash(dead);
+        ward.Cluster.Crash(ward.Follower);
+        ward.Cluster.World.Disk.LoseLast(StoredNode.IdOf(ward.Group, new NodeId(ward.Follower.Name)), events: 1);
+        ward.Restart(ward.Follower);
+        return new(ward.Follower, ward.Follower, _ => ward.Restart(dead));
     }
 
     private static Fault Outnumber(Ward ward)

@@ -115,6 +115,24 @@ public sealed class ProblemSpecs : IDisposable
     }
 
     [Fact]
+    public void A_voter_that_withholds_its_vote_is_no_part_of_a_majority_and_names_the_way_out()
+    {
+        using var ward = new Ward("withheld");
+        Faults.Cause(ProblemCode.VoteWithheld, ward);
+        ward.Pass(10);
+
+        var view = ViewOf(ward);
+        var collected = new GroupProblems(null).Of([.. ward.Running.Select(node => node.Group().KnownStatus())]);
+
+        Assert.Equal(
+            $"No leader: 2 of 3 voters respond, but {ward.Follower} may not vote yet, and 2 votes are needed. "
+            + $"Down: {ward.Leader}.", view.WhyNoLeader());
+        Assert.Matches($"have answered: {ward.Leader}\\. .*raft recover", collected[0].Text(withDetail: false));
+        Assert.All(view.Problems, problem => Assert.Contains("raft recover", problem.Remedy));
+        Assert.All(collected, problem => Assert.Contains("raft recover", problem.Remedy));
+    }
+
+    [Fact]
     public void Members_that_all_respond_without_a_leader_get_no_advice_to_recover()
     {
         using var ward = new Ward("separated");

@@ -38,7 +38,6 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
         if (!_files.TryGetValue(node.Id, out var files))
             files = _files[node.Id] = new NodeFiles();
         node.Disk.LosesState = files.Clear;
-        node.JournalPlace = new(AwaitsBound: true);     // the driver does not see the tables behind the registers
         var random = RandomOf(node);
         var release = _states.Count < 10 ? random.Next(-2, 3) is > 0 and var early ? early : 0
             : _isActivated && random.Next(4) > 0 ? RandomTables.Dropping : random.Next(RandomTables.Releases);

@@ -108,7 +108,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         Machine.Defect = Defect;
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
-        settings = IsOld ? settings with { CompareInterval = TimeSpan.Zero, LibraryLevel = 0 } : settings;
+        if (IsOld)
+            settings = settings with { CompareInterval = TimeSpan.Zero, LibraryLevel = 0, VotesByMark = true };
         var driver = new NodeDriver(
             settings, this, onFiles?.Start(this, Machine) ?? Machine, Disk, new Random(cluster.Random.Next()),
             Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);

@@ -12,7 +12,7 @@ namespace Raft.Actors.Consensus;
 /// </para>
 /// <para>
 /// A node whose disk lost entries knows only of those before its last mark, and may have acknowledged later ones. To
-/// protect these too, it can wait for a <see cref="Bound"/>.
+/// protect these too, it waits for a <see cref="Bound"/>.
 /// </para>
 /// </summary>
 /// <param name="replica">The state that all roles of the node use.</param>
@@ -30,6 +30,7 @@ internal sealed class LostEntries(Replica replica)
 
     private readonly SortedSet<NodeId> _silent = [];
     private readonly Dictionary<NodeId, (long Term, long Index)> _ends = [];
+    private NodeId[] _overdue = [];             // those that were still silent at the end of the previous round
     private (long Term, long Index) _longest;
     private (long Term, long Index) _longestSound;
     private (int Round, TimeSpan LeaderAt)? _hopelessSince;
@@ -51,6 +52,10 @@ internal sealed class LostEntries(Replica replica)
 
     /// <summary>Whether the node cannot judge any candidate's log yet.</summary>
     public bool AwaitsBound => Bound == Unknown;
+
+    /// <summary>The voters whose silence keeps this voter from judging a candidate by its own log.</summary>
+    public IEnumerable<NodeId> Awaited =>
+        IsBelowBound && replica.Leader is null && Voters.Contains(replica.Self) ? _overdue.Intersect(_silent) : [];
 
     /// <summary>Whether the log ends before <see cref="End"/> or before <see cref="Bound"/>.</summary>
     public bool MayBeMissing => AreMissing || IsBelowBound;
@@ -88,6 +93,8 @@ internal sealed class LostEntries(Replica replica)
     public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
         && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
 
+    private IEnumerable<NodeId> Voters => Members.Voters.Union(Members.Outgoing);
+
     private bool IsBelowBound => !EntryLog.Covers(replica.Ledger.Log.End, Bound);
 
     /// <summary>Makes the node withhold its vote until it knows a <see cref="Bound"/>.</summary>
@@ -112,13 +119,14 @@ internal sealed class LostEntries(Replica replica)
     /// </summary>
     public void Ask(Turn turn)
     {
+        _overdue = [.. _silent];
         if (++_rounds % RoundsBeforeWarning == 0 && _silent.Count > 0)
-            turn.Note(new Decision.EntriesAwaited(End.Index, [.. _silent]));
+            turn.Note(new Decision.EntriesAwaited(End.Index, _overdue));
         var (ledger, log) = (replica.Ledger, replica.Ledger.Log);
         _silent.Clear();
         _ends.Clear();
         (_longest, _longestSound) = (log.End, default);
-        foreach (var voter in Members.Voters.Union(Members.Outgoing))
+        foreach (var voter in Voters)
         {
             if (voter == replica.Self)
                 continue;

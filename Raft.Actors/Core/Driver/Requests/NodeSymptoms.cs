@@ -20,6 +20,11 @@ internal static class NodeSymptoms
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {
+        if (node.Role.Replica.Lost.Awaited.ToList() is [_, ..] awaited)
+            yield return new(
+                ProblemCode.VoteWithheld, node.Settings.Node,
+                "The node's journal has lost its last entries, which it may have acknowledged. It withholds its vote "
+                + $"until a leader has caught it up, or these voters have answered: {string.Join(", ", awaited)}.");
         if (node.Role is not Leader leader)
             yield break;
         foreach (var member in node.Ledger.Configuration.Members.Values)

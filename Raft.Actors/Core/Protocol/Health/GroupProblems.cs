@@ -36,8 +36,9 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
     {
         var voters = JudgesAmong(answers).MaxBy(one => one.LastIndex)!.Configuration.Voters;
-        var hasMajority = 2 * voters.Count(voter => answers.Any(one => one.Node == voter && one.LastIndex > 0))
-            > voters.Count;
+        var able = answers.Where(
+            one => one.LastIndex > 0 && one.Symptoms.All(symptom => symptom.Code != ProblemCode.VoteWithheld));
+        var hasMajority = 2 * voters.Intersect(able.Select(one => one.Node)).Count > voters.Count;
         return Collect(answers).ConvertAll(
             problem => hasMajority ? problem with { Remedy = Remedies.WithoutRecovery(problem.Remedy) } : problem);
     }

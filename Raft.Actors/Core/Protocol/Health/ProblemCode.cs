@@ -20,6 +20,7 @@ internal enum ProblemCode
     MemberNotAdded,
     ShardMissing,
     Quarantined,
+    VoteWithheld,
     NoLeader,
     Outnumbered,
     AwaitsVoters,
@@ -85,14 +86,15 @@ internal static class ProblemCodes
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused
-        or ProblemCode.KeysUnusable or ProblemCode.Quarantined;
+        or ProblemCode.KeysUnusable or ProblemCode.Quarantined or ProblemCode.VoteWithheld;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster or ProblemCode.TablesIncompatible
         or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
         or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
-        or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging;
+        or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging
+        or ProblemCode.VoteWithheld;
 
     /// <summary>Whether a host with this problem is not ready, although it answers requests.</summary>
     public static bool HaltsRollout(this ProblemCode code) =>
@@ -104,5 +106,5 @@ internal static class ProblemCodes
     /// <summary>Whether a voter with this problem does not count for a majority.</summary>
     public static bool TakesVote(this ProblemCode code) => code is ProblemCode.DiskLost or ProblemCode.OtherHistory
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster
-        or ProblemCode.MemberTooOld or ProblemCode.MemberSilent;
+        or ProblemCode.MemberTooOld or ProblemCode.MemberSilent or ProblemCode.VoteWithheld;
 }

@@ -72,6 +72,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.StateFull => (
             "If the hosts lack memory, start another one, and placement moves replicas to it. Otherwise delete data, "
             + "or raise the limit on all hosts, and restart one at a time.", null),
+        ProblemCode.VoteWithheld => (
+            "Start those hosts, or check the network. If they are gone for good and the shard has no leader, recover "
+            + $"it on the host whose log reaches furthest: stop that host, and run raft recover --group {Group}.", null),
         ProblemCode.AwaitsVoters => ("Placement adds them, or says what it waits for.", null),
         _ => null,
     };
@@ -107,6 +110,10 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "raft.cluster-id, correct that, move its data folder aside, and start it again.", null),
         ProblemCode.NoLeader => (
             "Start the voters that are down, and check that the nodes can connect to each other.", null),
+        ProblemCode.VoteWithheld => (
+            "Start those voters, or check the network, and keep this node's data. If they are gone for good and the "
+            + "others elect no leader, stop all nodes, and run raft recover on the one whose log reaches furthest.",
+            null),
         ProblemCode.Outnumbered => (ChooseHistory, null),
         ProblemCode.OtherHistory => (
             "Each side may hold writes that the other lacks, so delete no data folder. The side without this member "

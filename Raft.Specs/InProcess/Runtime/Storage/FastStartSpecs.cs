@@ -24,7 +24,7 @@ public sealed class FastStartSpecs : IDisposable
         Rows<TableHead>(1);
         var left = SavedChecksums.PathOf(Path.Combine(_folder, "state-7.db"));
         File.Copy(SavedChecksums.PathOf(Place), left);
-        var folder = RowFile<TableHead>.FolderAt(_folder);
+        var folder = new StateFolder<RowFile<TableHead>>(_folder, "state-", RowFile<TableHead>.Open);
 
         folder.Open()!.Dispose();
         folder.DeleteOthers();

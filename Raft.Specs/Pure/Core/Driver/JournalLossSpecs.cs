@@ -67,7 +67,7 @@ public sealed class JournalLossSpecs
     [InlineData(1, false)]
     public void A_vote_outdates_the_other_copies_and_a_refused_one_does_not(int candidateLacks, bool isGranted)
     {
-        var cluster = new SimulatedCluster(3);
+        var cluster = new SimulatedCluster(3) { Adjusts = settings => settings with { VotesByMark = true } };
         var candidate = cluster.Elect();
         var node = cluster.All.First(one => one != candidate);
         cluster.Ask(candidate, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
@@ -116,7 +116,8 @@ public sealed class JournalLossSpecs
         cluster.Run(TimeSpan.FromMilliseconds(50));
 
         Assert.Equal((mark.Term, mark.VotedFor), (node.Disk.Term, node.Disk.Vote));
-        Assert.Equal(moreEntries > 0, node.Replica.LacksEntries);
+        Assert.Equal(moreEntries > 0, node.Replica.Lost.AreMissing);
+        Assert.Equal(moreTerms + moreEntries > 0, node.Replica.Lost.AwaitsBound);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -12,15 +13,17 @@ namespace Raft.Specs.Pure.Core.Driver;
 public sealed class LaggingMarkSpecs
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
-    private static readonly JournalPlace Outside = new(Consent: "Mount the disk", AwaitsBound: true);
+    private static readonly JournalPlace Outside = new(Consent: "Mount the disk");
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_damaged_node_waits_for_the_voter_that_has_the_entry(bool acceptsLoss)
+    [InlineData(false, false, false)]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(true, true, true)]
+    public void The_damaged_node_waits_for_the_voter_that_has_the_entry(bool isOutside, bool acceptsLoss, bool byMark)
     {
-        var (cluster, leader, damaged, behind) = Crash();
-        cluster.Adjusts = settings => settings with { AcceptsLostEntries = acceptsLoss };
+        var (cluster, leader, damaged, behind) = Crash(isOutside);
+        cluster.Adjusts = settings => settings with { AcceptsLostEntries = acceptsLoss, VotesByMark = byMark };
         var (term, last) = leader.Disk.ReadLedger().Log.End;
 
         cluster.Restart(behind);
@@ -29,6 +32,7 @@ public sealed class LaggingMarkSpecs
             damaged.Crash();
             cluster.Restart(damaged);
             Assert.False(cluster.RunUntil(() => cluster.Leader is not null, Long));
+            Assert.Equal([leader.Id], damaged.Replica.Lost.Awaited);
         }
 
         cluster.Restart(leader);
@@ -91,6 +95,8 @@ public sealed class LaggingMarkSpecs
         added.Crash();
         GoBack(first, written);
 
+        Assert.All(first, node => Assert.Contains(
+            added.Id, RecoveryEvents.MembersOf(node.Disk.ReadLedger(), node.Disk.Mark)));     // for raft move
         first.ForEach(cluster.Restart);
         Assert.False(cluster.RunUntil(() => cluster.Leader is not null, Long));
         Assert.All(first, node => Assert.True(node.Reachable!.IsMember(added.Id)));
@@ -130,11 +136,28 @@ public sealed class LaggingMarkSpecs
         Assert.All(cluster.All, node => Assert.True(node.AppliedIndex > last));
     }
 
-    /// <summary>Version 0.6.0 stays available here, and its programs must keep working.</summary>
     [Fact]
-    public void Without_tables_a_node_with_its_journal_in_the_folder_votes_by_its_mark()
+    public void A_move_gives_the_mark_new_addresses_and_its_event_does_not_hide_the_loss()
     {
-        var (cluster, _, damaged, behind) = Crash(isOutside: false);
+        var (cluster, leader, damaged, _) = Crash();
+        var (disk, mark) = (damaged.Disk, damaged.Disk.Mark!);
+        Member[] moved = [new(leader.Id, "elsewhere:1")];
+
+        disk.SaveMark(RecoveryEvents.MarkBefore(mark, disk.Written, moved));
+        Assert.Equal(long.MaxValue, disk.Mark!.Position);
+        disk.Write([RecoveryEvents.Move(disk.ReadLedger(), moved, "", mark)]);
+        cluster.Restart(damaged);
+
+        Assert.True(damaged.Replica.Lost.ReliesOnMark);
+        Assert.Equal("elsewhere:1", damaged.Reachable!.Members[leader.Id].Address);
+    }
+
+    /// <summary>Version 0.7.0 stays available here, at the price of the last entry.</summary>
+    [Fact]
+    public void With_the_setting_a_node_without_tables_and_with_its_journal_in_the_folder_votes_by_its_mark()
+    {
+        var (cluster, _, damaged, behind) = Crash();
+        cluster.Adjusts = settings => settings with { VotesByMark = true };
         cluster.Restart(damaged);
         cluster.Run(Long);
 
@@ -183,7 +206,7 @@ public sealed class LaggingMarkSpecs
         new(sender.Id, message, sender.Disk.ReadLedger().Bootstrap!.Incarnation);
 
     private static (SimulatedCluster, SimulatedNode Leader, SimulatedNode Damaged, SimulatedNode Behind) Crash(
-        bool isOutside = true)
+        bool isOutside = false)
     {
         var cluster = new SimulatedCluster(3);
         var leader = cluster.Elect();

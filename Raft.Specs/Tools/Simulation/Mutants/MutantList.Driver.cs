@@ -1,5 +1,6 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Offline;
 using Raft.Specs.Pure.Core.Consensus;
 using Raft.Specs.Pure.Core.Driver;
 using Raft.Specs.Pure.Core.Recovery;
@@ -177,6 +178,19 @@ internal static partial class MutantList
             "LacksState && NeedsConsent &&") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("votes as if its mark had all that it lost", nameof(LostEntries),
             "= (Unknown, marked)", "= (End, marked)") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds its vote only with tables or a journal outside", nameof(NodeDriver),
+            "= !Settings.VotesByMark ||", "=") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds its vote despite the setting", nameof(NodeDriver),
+            "= !Settings.VotesByMark ||", "= true ||") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds no vote with the setting and a journal outside", nameof(NodeDriver),
+            "|| journal.Consent is not null ||", "||") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds its vote at its peers' old addresses", nameof(RecoveryEvents),
+            "moved.Count > 0", "moved.Count < 0") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds no vote after a tool's event has filled the gap", nameof(RecoveryEvents),
+            "mark.Position > position ?", "position < 0 ?") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("withholds its vote, and counts for its shard's majority", nameof(RecoveryPlan),
+            "lost is not null && !Node.VotesByMark", "lost is not null && Node.VotesByMark")
+        { IsForSpecs = true, Spec = nameof(RecoveryPlanSpecs) },
         new("votes before a leader has sent it all committed entries", nameof(LostEntries),
             "((term, committed), term)", "((term, 0 * committed), term)")
         { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
