@@ -28,7 +28,8 @@ public sealed class FlippedBitSpecs(Xunit.Abstractions.ITestOutputHelper output)
         _group.Settings = $"state-memory = {memory}";
         await Fill();
         var files = _group.Files(Damaged).Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).ToList();
-        var data = files.FindAll(file => file.Bytes.Length > 0 && Path.GetExtension(file.Path) != ".lock");
+        var data = files.FindAll(
+            file => file.Bytes.Length > 0 && Path.GetExtension(file.Path) is not (".lock" or ".db-shm"));
         var (random, repaired, stopped) = (new Random(1), 0, 0);
         for (var flip = 0; flip < Flips; flip++)
         {
