@@ -42,10 +42,10 @@ internal static class Freezer
         used = [typeof(Errands), typeof(TableErrands), typeof(Tally), typeof(PlacedHosts<>)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), used), folder);
 
-        // Locks belong to a running node.
+        // Locks belong to a running node, and so does the index of SQLite's log.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
         {
-            if (Path.GetExtension(file) is ".lock" or ".pid")
+            if (Path.GetExtension(file) is ".lock" or ".pid" or ".db-shm")
                 File.Delete(file);
         }
     }
