@@ -28,8 +28,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         (_machine, _release, Schema, _applied) = (machine, release, schema, TableState.Empty(schema));
         release.Handlers.Stored = _handlers = new TableHandlers(release, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
-        var declared = schema.Indexes.Select(index => index.Name).Append(string.Join(' ', schema.Steps));
-        StepsHash = 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
+        StepsHash = schema.HashOfSteps();
     }
 
     public TableSchema Schema { get; }
@@ -66,6 +65,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public long StateBytes => Disk.Rows.Head.Rows.Bytes;
 
     public int Level => FeatureLevel.Tables - 1 + Schema.Newest;
+
+    public CatalogBinding Binding => _applied.Binding;
 
     public TableFit Fit => _applied.Binding.Fit;
 
@@ -133,6 +134,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                 };
                 (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
             }
+
+            result = CatalogFacts.Confirm(result, before.Binding.HasFacts, context.Index);
         }
 
         _unapplied.Add(context, result, before.After(result.Rows, context.Index));
@@ -223,7 +226,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
     public bool HasChore(long clockMs, bool mayGrow = true)
     {
-        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null)
+        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null
+            || (Fit == TableFit.Fits && !ReferenceEquals(Binding.WithOwnFacts, Binding.Catalog)))
             return true;
         if (Math.Abs(clockMs - _receiptsSeenMs) < ReceiptLookMs)
             return false;
@@ -252,7 +256,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         var (rows, state) = (new RowTransaction(view), _applied);
         if (state.Position != view.Head.Position)
         {
-            var catalog = TableCatalog.Read(rows.Find(MetaRows.Key(MetaKind.Catalog))?.Value ?? default);
+            MetaKind[] kinds = [MetaKind.Catalog, MetaKind.Facts, MetaKind.FactsConfirmed];
+            var catalog = CatalogFacts.After(
+                TableCatalog.Empty, hadFacts: false,
+                [.. kinds.Select(kind => rows.Find(MetaRows.Key(kind))).OfType<Row>()], view.Head.Position);
             state = new(
                 catalog.Revision == state.Binding.Catalog.Revision ? state.Binding : new(catalog, Schema),
                 TableJob.ReadAll(rows.Find(MetaRows.Key(MetaKind.Jobs))?.Value ?? default), PendingWork.Empty,

@@ -19,15 +19,13 @@ internal sealed record TableState(
 
     public TableState After(Row[] rows, long position)
     {
-        var (binding, jobs) = (Binding, Jobs);
+        var jobs = Jobs;
         foreach (var row in rows)
         {
-            if (MetaRows.KindOf(row) == MetaKind.Catalog)
-                binding = new(TableCatalog.Read(row.Value), binding.Schema);
-            else if (MetaRows.KindOf(row) == MetaKind.Jobs)
+            if (MetaRows.KindOf(row) == MetaKind.Jobs)
                 jobs = TableJob.ReadAll(row.Value);
         }
 
-        return new(binding, jobs, PendingWorkRows.Read(Work, rows), position);
+        return new(Binding.After(rows, position), jobs, PendingWorkRows.Read(Work, rows), position);
     }
 }

@@ -70,7 +70,7 @@ internal sealed class JsonFormat
         _options.Converters.Add(new JsonValues());
         _options.Converters.Add(new JsonCollections());
         _options.MakeReadOnly();
-        _ofReplies = new(_options) { TypeInfoResolver = _options.TypeInfoResolver!.WithAddedModifier(SkipUnknown) };
+        _ofReplies = new(_options) { TypeInfoResolver = _options.TypeInfoResolver!.WithAddedModifier(ForReplies) };
         _ofReplies.MakeReadOnly();
         _writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = isClosed ? MaxDepth : 0 };
     }
@@ -221,10 +221,13 @@ internal sealed class JsonFormat
             return check;
         });
 
-    private static void SkipUnknown(JsonTypeInfo contract)
+    private void ForReplies(JsonTypeInfo contract)
     {
-        if (JsonContracts.HasMembers(contract))
-            contract.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
+        if (!JsonContracts.HasMembers(contract))
+            return;
+        contract.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
+        if (IsClosed)
+            DeclaredDefaults.Allow(contract);
     }
 
     private (Utf8JsonWriter Writer, ArrayBufferWriter<byte> Json) TakeSpare()

@@ -1,3 +1,5 @@
+using Raft.Actors.Storage.State;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>How a node's release relates to the catalog of its tables.</summary>
@@ -29,11 +31,13 @@ internal sealed class ShapePair(Shape stored, Shape own)
     public bool IsSame { get; } = Agree(stored, own, comparesDefaults: true);
 
     private static bool Agree(Shape stored, Shape? own, bool comparesDefaults) =>
-        own is not null && stored.HasTypeOf(own) && (!comparesDefaults || stored.Default == own.Default)
+        own is not null && stored.HasTypeOf(own) && (!comparesDefaults || HasDefaultOf(stored, own))
         && stored.Parts.Index().All(part => Agree(
             part.Item,
             stored.Kind == ShapeKind.Collection ? own.Parts[part.Index] : own.Find(part.Item.Name, part.Item.IsChoice),
             comparesDefaults));
+
+    private static bool HasDefaultOf(Shape stored, Shape own) => stored.Default == own.Default && !own.HasOtherFallback;
 }
 
 /// <summary>A table with all that its reads and writes look up.</summary>
@@ -58,7 +62,9 @@ internal sealed class CatalogBinding
     public CatalogBinding(TableCatalog catalog, TableSchema schema)
     {
         (Catalog, Schema) = (catalog, schema);
-        (Declared, Mismatch) = CatalogMerge.Of(catalog, schema);
+        (Declared, var differences) = CatalogMerge.Of(catalog, schema);
+        (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
+        WithOwnFacts = differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : catalog;
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
         Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
@@ -88,6 +94,11 @@ internal sealed class CatalogBinding
     /// <summary>The catalog with the additions of this release.</summary>
     public TableCatalog Declared { get; }
 
+    /// <summary>The same with its <see cref="CatalogFacts"/>, which it records when it leads.</summary>
+    public TableCatalog WithOwnFacts { get; }
+
+    public bool HasFacts { get; }
+
     public TableFit Fit { get; }
 
     /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
@@ -100,6 +111,12 @@ internal sealed class CatalogBinding
 
     /// <summary>The shapes of a message that this release handles.</summary>
     public ShapePair this[MessageKind kind, string name] => _messages[(kind, name)];
+
+    /// <summary>The binding after the rows of a result, or of a whole state.</summary>
+    public CatalogBinding After(Row[] rows, long position) =>
+        CatalogFacts.After(Catalog, HasFacts, rows, position) is var next && ReferenceEquals(next, Catalog)
+            ? this
+            : new(next, Schema);
 
     /// <exception cref="CommandFailedException">This release must run no handler.</exception>
     public void CheckFits()

@@ -64,7 +64,7 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
 
     /// <summary>The defaults that the rows and messages of a catalog get from a later revision of it.</summary>
     public static IEnumerable<(string Path, string Json)> NewIn(Shape stored, Shape next) =>
-        AddedIn(next).ExceptBy(PropertiesIn(stored, "").Select(one => one.Path), one => one.Path);
+        AddedIn(next).ExceptBy(stored.WithPaths().Select(one => one.Path), one => one.Path);
 
     /// <summary>The properties that are younger than their record. No query is stored.</summary>
     private static IEnumerable<(string Path, string Json)> AddedIn(Shape root) =>

@@ -25,17 +25,25 @@ internal static class RestoredCatalog
     /// <inheritdoc cref="TableEngine.Inspect"/>
     public static InspectedTables Inspect(Stream image, TableSchema release, IReadOnlyList<ShardCatalog> shards)
     {
-        Row? first = null;
-        RowImage<TableHead>.Read(image, read => first = read.Rows.FirstOrDefault());
-        var stored = TableCatalog.Read(
-            first is not null && MetaRows.KindOf(first) == MetaKind.Catalog ? first.Value : default);
+        var (rows, position) = (Array.Empty<Row>(), 0L);
+        RowImage<TableHead>.Read(image, read => (rows, position) = (
+            [.. read.Rows.TakeWhile(row => MetaRows.KindOf(row) is not null).Where(CatalogFacts.IsOfCatalog)],
+            read.Head.Position));
+        var stored = CatalogFacts.After(TableCatalog.Empty, hadFacts: false, rows, position);
         CatalogAgreement.Check(
             shards.Select(shard => (shard.Shard, new CatalogBinding(WithNamesOf(stored, Read(shard)), release))));
         var catalog = shards.Select(Read).Aggregate(stored, WithNamesOf);
         var binding = new CatalogBinding(catalog, release);
         return new(RestoreNote.Of(stored, binding), binding.Mismatch, ReferenceEquals(catalog, stored)
             ? (source, target) => source.CopyTo(target)
-            : (source, target) => ReplaceFirst(source, target, first!, first!.With(catalog.Write())));
+            : (source, target) => Replace(source, target, Array.ConvertAll(rows, row => (row, Updated(row)))));
+
+        Row Updated(Row row) => MetaRows.KindOf(row) switch
+        {
+            MetaKind.Catalog => row.With(catalog.Write()),
+            MetaKind.Facts => CatalogFacts.RowOf(catalog) ?? row,
+            _ => row,
+        };
 
         static TableCatalog Read(ShardCatalog shard) => TableCatalog.Read(shard.Bytes);
     }
@@ -57,11 +65,16 @@ internal static class RestoredCatalog
     private static ImmutableArray<TableStep> StepsAfter(int version, TableCatalog catalog) =>
         catalog.Steps.RemoveAll(step => step.Version <= version);
 
-    private static void ReplaceFirst(Stream source, Stream target, Row old, Row next) =>
+    private static void Replace(Stream source, Stream target, (Row Old, Row Next)[] rows) =>
         RowImage<TableHead>.Read(source, read => (read with
         {
-            Head = read.Head with { Rows = read.Head.Rows - old.Sum + next.Sum },
-            Rows = read.Rows.Skip(1).Prepend(next),
+            Head = read.Head with
+            {
+                Rows = rows.Aggregate(read.Head.Rows, (sum, one) => sum - one.Old.Sum + one.Next.Sum),
+            },
+            Rows = read.Rows.Select(row => CatalogFacts.IsOfCatalog(row)
+                ? Array.Find(rows, one => MetaRows.KindOf(one.Old) == MetaRows.KindOf(row)).Next
+                : row),
         }).WriteTo(target));
 
     private static Shape Union(Shape own, Shape? other) => other is null || !own.HasTypeOf(other) ? own : own with

@@ -108,6 +108,8 @@ internal static class StoredJson
 
         void Visit(Utf8JsonWriter to, JsonElement value, Place place)
         {
+            if (StoredFlags.TrySpellOut(to, value, place.Stored, place.Own))
+                return;
             RefuseOtherMembers(value, place);
             if (!IsRecord(value, place))
             {

@@ -114,8 +114,8 @@ internal sealed record TableCatalog(
             PendingDrops = PendingDrops.RemoveAll(dropped.Contains),
         };
 
-        Shape Without(Shape shape, string path) => WithParts(shape, shape.Parts
-            .Where(part => !dropped.Contains(part.PathIn(path))).Select(part => Without(part, part.PathIn(path))));
+        Shape Without(Shape shape, string path) => WithParts(shape, shape.PartsIn(path)
+            .Where(one => !dropped.Contains(one.Path)).Select(one => Without(one.Part, one.Path)));
     }
 
     /// <summary>Returns the same shape if it has these parts already.</summary>

@@ -92,7 +92,7 @@ internal sealed class TableRelease(Handlers handlers)
     {
         ArgumentException.ThrowIfNullOrEmpty(step.Path);
         handlers.CheckIsOpen();
-        Require(!_steps.Exists(other => $"{other}" == $"{step}"), $"The constructor has {step} twice");
+        Require(!_steps.Contains(step), $"The constructor has {step} twice");
         _steps.Add(step);
     }
 
@@ -140,7 +140,7 @@ internal sealed class TableRelease(Handlers handlers)
         return new(
             root, [.. _indexes],
             [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
-            [.. _unrelated], oldest, [.. _steps.OrderBy(step => step.Version)])
+            [.. _unrelated.Select(Shape.WithoutKeyMarks)], oldest, [.. _steps.OrderBy(step => step.Version)])
         {
             FirstDefaults = FirstDefaults.Of(_firstDefaults, root, Format),
         };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -25,6 +26,11 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
         to.Number(Version).Byte((byte)Kind).Text(Path).Flag(Meanwhile is not null);
         Meanwhile?.WriteTo(to);
     }
+
+    /// <summary>A later release may edit <see cref="Meanwhile"/>, and it is still the same step.</summary>
+    public bool Equals(TableStep? other) => (Version, Kind, Path) == (other?.Version, other?.Kind, other?.Path);
+
+    public override int GetHashCode() => HashCode.Combine(Version, Kind, Path);
 
     public override string ToString() => $"{Kind}({Version}, \"{Path}\")";
 }
@@ -67,6 +73,14 @@ internal sealed record TableSchema(
     public Shape DeclaredRoot => FirstDefaults.AppliedTo(Root);
 
     public int Newest => Steps.IsEmpty ? Oldest : Steps[^1].Version;
+
+    /// <summary>See <see cref="TableEngine.StepsHash"/>. Nodes of all versions compare it, so it is frozen.</summary>
+    public int HashOfSteps()
+    {
+        var steps = Steps.Select(step => FormattableString.Invariant($"{step.Kind}({step.Version}, \"{step.Path}\")"));
+        var declared = Indexes.Select(index => index.Name).Append(string.Join(' ', steps));
+        return 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
+    }
 
     public static string NameOf(MessageKind kind, string name) =>
         (kind == MessageKind.Command ? "command:" : kind == MessageKind.Query ? "query:" : "effect:") + name;

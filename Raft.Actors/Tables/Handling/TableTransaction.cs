@@ -144,7 +144,10 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         if (ReferenceEquals(old, next))
             return;
         Binding = new(next, Binding.Schema);
-        rows.Put(MetaRows.Key(MetaKind.Catalog).With(next.Write()));
+        if (next.Revision != old.Revision)
+            rows.Put(MetaRows.Key(MetaKind.Catalog).With(next.Write()));
+        if (CatalogFacts.RowOf(next) is { } facts)
+            rows.Put(facts);
         var tables = old.Tables.ExceptBy(next.Tables.Select(table => table.Id), table => table.Id).ToList();
         tables.ForEach(table => rows.Put(MetaRows.Key(MetaKind.Size, table.Id)));
         List<TableJob> erasures =

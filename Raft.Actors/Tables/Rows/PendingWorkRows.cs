@@ -29,7 +29,7 @@ internal static class PendingWorkRows
     /// Takes the changes in some rows. All removals come first, so that no limit is exceeded on the way.
     /// </summary>
     public static PendingWork Read(PendingWork work, Row[] rows) =>
-        Array.Exists(rows, row => MetaRows.KindOf(row) >= MetaKind.Totals)
+        Array.Exists(rows, row => MetaRows.KindOf(row) is >= MetaKind.Totals and <= MetaKind.Effect)
             ? rows.Aggregate(rows.Aggregate(work, Without), With)
             : work;
 

@@ -78,6 +78,12 @@ internal enum MetaKind : byte
     Failure = 5,
     Timer = 6,
     Effect = 7,
+
+    /// <summary>See <see cref="CatalogFacts"/>. Version 0.7.0 keeps this row and the next, and ignores them.</summary>
+    Facts = 8,
+
+    /// <summary>The position of the last result that has confirmed the facts.</summary>
+    FactsConfirmed = 9,
 }
 
 /// <summary>The keys of <see cref="TableHead.Meta"/>.</summary>

@@ -20,7 +20,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         var request = TableMessages.ReadRequest(proposal);
         if (request is (TableRequestKind.Declare, var schema))
             return Declare(schema);
-        tables.SetCatalog(tables.Binding.Declared);
+        tables.SetCatalog(tables.Binding.WithOwnFacts);
         tables.Binding.CheckFits();
         HotReload.Check(Schema);
         switch (request)
@@ -43,10 +43,10 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     {
         var schema = TableSchema.Read(bytes)
             ?? throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka cannot read this declaration");
-        var (next, mismatch) = CatalogMerge.Of(Catalog, schema);
-        if (mismatch is not null)
+        var (next, differences) = CatalogMerge.Of(Catalog, schema);
+        if (CatalogAdvice.For(differences, Catalog) is { } mismatch)
             throw new CommandFailedException($"this release would misread the tables: {mismatch}");
-        if (tables.Binding.Fit == TableFit.Fits && CatalogMerge.Of(next, Schema).Mismatch is { } lockedOut)
+        if (tables.Binding.Fit == TableFit.Fits && new CatalogBinding(next, Schema).Mismatch is { } lockedOut)
             throw new CommandFailedException($"this release would lock out that of the leader, for which {lockedOut}");
         tables.SetCatalog(next);
         return "a release declares its tables";

@@ -145,9 +145,11 @@ public abstract class TableBench : ILeaderInputs
         return bytes.ToArray();
     }
 
+    private protected CommandContext NextContext() => new(++Index, 1, ClockMs);
+
     private protected Rehearsed Append(ReadOnlyMemory<byte> proposal)
     {
-        var context = new CommandContext(++Index, 1, ClockMs);
+        var context = NextContext();
         var rehearsed = Engine.Rehearse(context, proposal, isInLog: false, this);
         _uncommitted.Enqueue((context, rehearsed.Payload));
         return rehearsed;

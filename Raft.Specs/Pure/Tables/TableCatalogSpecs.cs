@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Specs.Pure.Tables;
 
@@ -9,13 +10,13 @@ public sealed class TableCatalogSpecs : TableBench
     private enum Stage { Open, Paid }
 
     [Flags]
-    private enum Rights { None = 0, Read = 1, Write = 2, Both = Read | Write, All = ~0 }
+    private enum Rights { None = 0, Read = 1, Write = 2, Both = Read | Write }
 
     [Flags]
-    private enum WiderRights { None = 0, Read = 1, Write = 2, Delete = 4, Both = Read | Write | Delete, All = ~0 }
+    private enum WiderRights { None = 0, Read = 1, Write = 2, Delete = 4, Both = Read | Write | Delete }
 
     [Flags]
-    private enum MoreRights { None = 0, Delete = 1, Read = 2, Write = 4, Both = Read | Write, All = ~0 }
+    private enum MoreRights { None = 0, Delete = 1, Read = 2, Write = 4, Both = Read | Write }
 
     private enum Misnamed { Open, Settled }
 
@@ -249,7 +250,7 @@ public sealed class TableCatalogSpecs : TableBench
 
     private void Refuses(Action<OpenTables> release, params string[] parts)
     {
-        var before = Engine.StateHash;
+        var before = Contents();
         Deploy(release);
 
         Assert.All(parts, part => Assert.Contains(part, Engine.Mismatch));
@@ -257,7 +258,11 @@ public sealed class TableCatalogSpecs : TableBench
         Waits(() => Do(() => { }));
         Waits(() => Read(() => 0));
         Waits(Tick);
-        Assert.Equal(before, Engine.StateHash);
+        Assert.Equal(before, Contents());
+
+        // Even a refusal confirms the catalog's facts.
+        RowSum Contents() => Engine.Disk.Rows.Head.Rows
+            - (Engine.Disk.Rows.View.Find(MetaRows.Key(MetaKind.FactsConfirmed))?.Sum ?? default);
     }
 
     private sealed record Bare(int Due);

@@ -44,6 +44,8 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     public const string List = "list", Stack = "stack", Set = "set", Map = "map", Flags = "flags";
 
+    private const string KeyMark = "[key]";
+
     /// <summary>Whether it is a nullable value type. Any reference can be null in stored data.</summary>
     public bool IsNullable { get; init; }
 
@@ -58,6 +60,18 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     /// <summary>The names of the tuple elements in a property, with commas. Tuples are stored by position.</summary>
     public string Elements { get; init; } = "";
+
+    /// <summary>
+    /// The numbers behind names, where only the number may be stored: those of an enum's members, and in a catalog the
+    /// positions of later names for <see cref="Elements"/>. <see cref="WriteTo"/> leaves them out.
+    /// </summary>
+    public ImmutableArray<(string Name, string Number)> Numbers { get; init; } = [];
+
+    /// <summary>Whether an enum member is exactly the flags in its type. <see cref="WriteTo"/> leaves it out.</summary>
+    public bool IsCombination { get; init; }
+
+    /// <summary>Whether the format would read a missing property as something else than its default.</summary>
+    public bool HasOtherFallback { get; init; }
 
     /// <summary>The type in this release. It is not stored.</summary>
     public Type? Source { get; init; }
@@ -111,7 +125,14 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     /// <summary>The same, each with its path.</summary>
     public IEnumerable<(string Path, Shape Shape)> WithPaths(string path = "") =>
-        Parts.SelectMany(part => part.WithPaths(part.PathIn(path))).Prepend((path, this));
+        PartsIn(path).SelectMany(one => one.Part.WithPaths(one.Path)).Prepend((path, this));
+
+    /// <summary>Its parts with their paths. That of a map's key has a mark, as in <c>visits[key]</c>.</summary>
+    public IEnumerable<(string Path, Shape Part)> PartsIn(string path) => Parts.Select((part, at) =>
+        (at == 0 && Kind == ShapeKind.Collection && Type == Map ? path + KeyMark : part.PathIn(path), part));
+
+    /// <summary>A path as version 0.7.0 knows it, which gives a map's keys and values the same one.</summary>
+    public static string WithoutKeyMarks(string path) => path.Replace(KeyMark, "", StringComparison.Ordinal);
 
     /// <summary>Whether another shape has the same kind of value. This does not compare their parts.</summary>
     public bool HasTypeOf(Shape other) => Kind == other.Kind && Type == other.Type && IsNullable == other.IsNullable;

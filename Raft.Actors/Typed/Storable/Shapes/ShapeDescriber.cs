@@ -42,6 +42,8 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
     private static bool IsUnnamed(object? value) =>
         value is Enum && !value.GetType().IsDefined(typeof(FlagsAttribute)) && !Enum.IsDefined(value.GetType(), value);
 
+    private static ulong BitsOf(FieldInfo member) => Convert.ToUInt64($"{member.GetValue(null):X}", 16);
+
     private static string NameOf(Type type) => TypeNames.Of(type)?.Name ?? TypeNames.Show(type);
 
     /// <param name="declared">The type.</param>
@@ -58,7 +60,10 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
             if (type.IsEnum && EnumOf(type, declared, special) is { } choices)
                 return choices;
             if (type.IsEnum || special is not null || HasConverter(type) || HasConverter(declared))
-                return new("", ShapeKind.Opaque, NameOf(type), []);
+                return new("", ShapeKind.Opaque, NameOf(type), [])
+                {
+                    Numbers = [.. NumbersOf(type, declared, special)],
+                };
             if (StorableTypes.IsAtom(type))
                 return new("", ShapeKind.Atom, type.Name, []);
             if (StorableTypes.IsCollection(type))
@@ -95,22 +100,43 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
             {
                 Since = field.GetCustomAttribute<SinceAttribute>()?.Version ?? 1,
                 CodeName = field.Name,
-            }, Convert.ToUInt64($"{field.GetValue(null):X}", 16)));
+            }, BitsOf(field)));
         }
 
         members = [.. members.DistinctBy(one => one.Shape.Name).OrderBy(one => one.Shape.Name, StringComparer.Ordinal)];
         var isFlags = type.IsDefined(typeof(FlagsAttribute));
-        return new(
-            "", ShapeKind.Enum, isFlags ? Shape.Flags : "enum",
-            [.. members.Select(one => one.Shape with { Type = isFlags && isForCatalog ? FlagsIn(one.Bits) : "" })]);
+        if (!isFlags || !isForCatalog)
+            return new("", ShapeKind.Enum, isFlags ? Shape.Flags : "enum", [.. members.Select(one => one.Shape)]);
+        var singles = members.FindAll(one => ulong.IsPow2(one.Bits));
+        var unnamed = ~singles.Aggregate(0UL, (all, one) => all | one.Bits);
+        var parts = members.Select(one => one.Shape with
+        {
+            Type = FlagsIn(one.Bits),
+            IsCombination = !ulong.IsPow2(one.Bits) && (one.Bits & unnamed) == 0,
+        });
+
+        // A mask without one of its flags has no name, so it is stored as a number.
+        var hasMask = members.Exists(one => (one.Bits & unnamed) != 0);
+        return new("", ShapeKind.Enum, Shape.Flags, [.. parts])
+        {
+            Numbers = hasMask ? [.. singles.Select(one => (one.Shape.Name, $"{one.Bits}"))] : [],
+        };
 
         // A mask such as ~0 is meant to include the flags of later releases.
         string FlagsIn(ulong bits) =>
-            members.FindAll(one => ulong.IsPow2(one.Bits) && one.Bits != bits && (bits & one.Bits) != 0) is var flags
+            singles.FindAll(one => one.Bits != bits && (bits & one.Bits) != 0) is var flags
             && (int)ulong.PopCount(bits) <= flags.Count + 1
                 ? string.Join(" | ", flags.Select(one => one.Shape.Name))
                 : "";
     }
+
+    /// <summary>What a converter writes for the members of an enum. Aliases and combinations may change.</summary>
+    private IEnumerable<(string, string)> NumbersOf(Type type, Type declared, JsonSerializerOptions? special) =>
+        from field in type.IsEnum ? type.GetFields(BindingFlags.Public | BindingFlags.Static).DistinctBy(BitsOf) : []
+        where !type.IsDefined(typeof(FlagsAttribute)) || ulong.IsPow2(BitsOf(field))
+        let json = JsonOf(field.GetValue(null), declared, special)
+        where json is not null
+        select (field.Name, json);
 
     private IEnumerable<Shape> SubclassesOf(Type type) => (format.FamilyOf(type)?.DerivedTypes ?? [])
         .Where(one => one.TypeDiscriminator is not null)
@@ -131,18 +157,30 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
                 continue;
             var special = SpecialOptionsOf(contract, member);
             var elements = stored.Declared.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames ?? [];
+            var hasDefault = TryDefault(contract, member, stored, out var value);
+            var isDeclared = !hasDefault && isForCatalog && TryDeclaredDefault(contract, member, stored, out value);
             yield return Describe(member.PropertyType, special) with
             {
                 Name = member.Name,
                 CodeName = stored.Declared.Name,
                 Since = JsonContracts.VersionOf(member),
                 Elements = string.Join(',', elements),
-                Default = TryDefault(contract, member, stored, out var value) && !(isForCatalog && IsUnnamed(value))
+                Default = (hasDefault || isDeclared) && !(isForCatalog && IsUnnamed(value))
                     ? JsonOf(value, member.PropertyType, special)
                     : null,
+                HasOtherFallback = isDeclared && !member.IsRequired
+                    && !ValueComparer.AreIdentical(value, stored.Field.GetValue(contract.CreateObject!())),
             };
         }
     }
+
+    /// <summary>A request id can have no other default than null, so its record would no longer start.</summary>
+    private static bool TryDeclaredDefault(
+        JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored, out object? value) =>
+        DeclaredDefaults.TryFind(contract.Type, member, out value)
+        && DerivedDefaults.ParameterOf(contract, member) is not { HasDefaultValue: true }
+        && (value is null || !MemberMarks.WithInterfaces<RaftOnceAttribute>(contract.Type)
+            .Any(once => stored.Declared.Name.Equals(once.On, StringComparison.OrdinalIgnoreCase)));
 
     private bool TryDefault(JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored, out object? value)
     {

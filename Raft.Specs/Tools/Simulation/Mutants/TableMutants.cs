@@ -39,7 +39,7 @@ internal static class TableMutants
         new("tables: a name that is used again shows dropped values", nameof(StoredJson),
             "part.Since <= revision &&", "") { Spec = Catalog },
         new("tables: an old release runs after an activation", nameof(CatalogMerge),
-            "_schema.Newest < active", "_schema.Newest < 0") { Spec = Catalog },
+            "_schema.Newest < _catalog.Version", "_schema.Newest < 0") { Spec = Catalog },
         new("tables: a fill misses a row that moves behind it", nameof(UnfilledRows),
             "job?.Misses(key)", "job?.EndsBefore(key)") { Spec = Catalog },
         new("tables: an unfilled value is copied to another record", nameof(UnfilledRows),

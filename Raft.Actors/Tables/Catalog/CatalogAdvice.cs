@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using static Raft.Actors.Machines.CatalogDifference;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>Tells a programmer how a release differs from the catalog, and what to write.</summary>
+internal static class CatalogAdvice
+{
+    private const int MaxShown = 10;
+
+    /// <summary>Returns sentences, or null if there is no difference.</summary>
+    /// <param name="differences">What <see cref="CatalogMerge"/> has found.</param>
+    /// <param name="catalog">The catalog that it has compared the release with.</param>
+    public static string? For(ImmutableArray<CatalogDifference> differences, TableCatalog catalog) =>
+        differences.IsEmpty ? null
+            : string.Join(' ', differences.Take(MaxShown).Select(one => For(one, catalog.Version + 1)))
+                + (differences.Length > MaxShown ? $" There are {differences.Length - MaxShown} more." : "");
+
+    private static string For(CatalogDifference difference, int nextVersion) => difference switch
+    {
+        OlderVersion(var active, var newest) =>
+            $"Version {active} is active, and this release has only version {newest}. Deploy a later one. If this "
+            + $"release has only deleted the lines of that version, write Succeeds({active}).",
+        SkippedSteps(var oldest) =>
+            $"This release lacks the drops and fills up to version {oldest}, which this data has not completed. Deploy "
+            + "the release that has them, activate it, and wait for its fills.",
+        OtherSteps(var version, var activated) =>
+            $"Version {version} was activated with {string.Join(", ", activated)}. Keep exactly these, in this order, "
+            + $"and give new steps the version {nextVersion}.",
+        UnknownDrop(var drop, var lacking) => $"{drop} names nothing that is stored. This release lacks {lacking}.",
+        TooManyIndexes => $"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.",
+        SharedDefault(var index, var column, var isStored) =>
+            $"The index {index.Name} needs the default null for {column.Name}, because all rows of earlier releases "
+            + $"have the value {column.Default}. " + (isStored
+                ? "That default is stored now, so first give each row its own value with a Fill."
+                : "Use a nullable property with = null."),
+        TwoLayouts(var index, var column, var one, var other) =>
+            $"The index {index.Name} needs one form of {column}, but those of '{one}' and '{other}' differ. First "
+            + "deploy a release that declares both subclasses, or index another property.",
+        UnwrittenColumn(var index, var column) =>
+            $"This release lacks {column}, so its rows would collide in the index {index.Name}. First deploy the "
+            + "property without [RaftIndex], and drop the index with raft tables --drop-index.",
+        At place => $"'{place.Path}' {Predicate(place, nextVersion)}",
+        _ => throw new ArgumentOutOfRangeException(nameof(difference)),
+    };
+
+    private static string Predicate(At difference, int nextVersion) => difference switch
+    {
+        OtherType(_, var stored, var own, var isKey) =>
+            $"is stored as {stored}, and this release has {own}. {Instead(isKey)}",
+        BecameAbstract(_, var isKey) => $"is stored without a subclass, so it cannot be abstract. {Instead(isKey)}",
+        OtherKey(_, var stored, var own) =>
+            $"is sorted by ({NamesOf(stored)}), and this release has ({NamesOf(own)}). Mark a renamed property with "
+            + $"[RaftRenamed]. {Instead(isKey: true)}",
+        OtherFlags(_, var stored, var own) =>
+            $"is stored by its name and combines ({stored}), so stored values would become ({own}). Keep its flags, "
+            + "and add another member for the new combination.",
+        OtherNumber(_, var member, var stored, var own) =>
+            $"can be stored as a number, and this release changes {member} from {stored} to {own}. Give each member "
+            + "its earlier number, and new members unused ones.",
+        MovedElement(_, var element) => $"is a tuple, which is stored by position. Move {element} back.",
+        AddedWithoutDefault(_, var added) =>
+            "is new and has no constant default, so stored data has no value for it. Give it one, such as = null in "
+            + "the record's parameters, and compute nothing in its initializer. To compute it for stored rows, also "
+            + $"write Fill({nextVersion}, table, row => row.{added.CodeName ?? added.Name}, (key, row) => …).",
+        RemovedWithoutDefault(var path, var stored) =>
+            $"is stored without a default, and this release lacks it. Keep it, or write {Drop(nextVersion, path)} with "
+            + $"the {stored} that earlier releases shall see in new data.",
+        MayBeRenamed(var path, var stored, var added, var isInRoot, var needsDefault) =>
+            $"is stored, and this release lacks it and adds {added.CodeName ?? added.Name}. If it is renamed, write "
+            + $"{Rename(stored, isInRoot)}. "
+            + (added.HasTypeOf(stored) ? "" : "To move its values, keep both and fill the new one. ")
+            + $"If the two are unrelated, write {(needsDefault ? Drop(nextVersion, path) : Unrelated(path))} in the "
+            + "constructor.",
+        MayBeMoved(var path, var added) =>
+            $"is stored, and this release lacks it and adds '{added}'. If the two are unrelated, write "
+            + $"{Unrelated(path)} in the constructor. To move its values, keep both and fill the new one.",
+        LacksFilled(var path, var stored, var version) =>
+            $"was filled in version {version}, and this release lacks it. If it is renamed, write "
+            + $"{Rename(stored, isInRoot: false)}. If it is unused, write {Unrelated(path)} in the constructor.",
+        DroppedChoice(var path) => $"cannot be dropped, because rows may have it. Write {Unrelated(path)}.",
+        PartlyDropped(var path, var drop) =>
+            $"would keep its values after {drop}. Write {drop with { Path = path }}, or {Unrelated(path)} to keep "
+            + "them.",
+        _ => throw new ArgumentOutOfRangeException(nameof(difference)),
+    };
+
+    private static string Instead(bool isKey) => isKey
+        ? "The type of a key or an indexed property cannot change: add another table or property."
+        : "Keep its type. For another one, add a property and fill it.";
+
+    private static string NamesOf(Shape record) => string.Join(", ", record.Parts.Select(part => part.Name));
+
+    private static string Drop(int version, string path) => $"Drop({version}, \"{path}\", meanwhile: …)";
+
+    private static string Unrelated(string path) => $"Unrelated(\"{path}\")";
+
+    private static string Rename(Shape part, bool isInRoot) => part.Kind switch
+    {
+        ShapeKind.EnumMember => $"[JsonStringEnumMemberName(\"{part.Name}\")] on it",
+        ShapeKind.Subclass => $"[RaftType(\"{part.Name}\")] on it",
+        _ when !isInRoot => $"[RaftRenamed(\"{part.Name}\")] on it",
+        _ when TableSchema.GroupOf(part) is [_, ..] group => $"[RaftType(\"{part.Name[group.Length..]}\")] on it",
+        _ => $"Table<…>(\"{part.Name}\") as before",
+    };
+}
