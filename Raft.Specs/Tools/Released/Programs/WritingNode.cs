@@ -30,7 +30,7 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
     private readonly RaftClient _client = kind switch
     {
         Kind.Journal => RaftPersistence.Get(system).Client,
-        Kind.Tables => RaftGroups.Get(system).Start(Errands.Group, () => new TableErrands()).Client,
+        Kind.Tables => RaftGroups.Get(system).Start(Errands.Group, () => new ErrandsWithFacts()).Client,
         _ => RaftGroups.Get(system)
             .Start(Errands.Group, () => new Errands((text, _) => Task.FromResult($"delivered {text}"))).Client,
     };
@@ -119,5 +119,11 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
         Console.WriteLine($"{Wrote}rang {text}");
         await errands.Send(new Errands.Post(text));
         Console.WriteLine($"{Wrote}delivered {text}");
+    }
+
+    /// <summary>Its flags make a leader store facts beside the catalog, which a node of 0.7.0 must pass over.</summary>
+    private sealed class ErrandsWithFacts : TableErrands
+    {
+        public ErrandsWithFacts() => Table<long, FileAccess>("rights");
     }
 }
