@@ -31,6 +31,8 @@ jobs:
             verb: simulate --journal --operator --seeds 2000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with tables
             verb: simulate --tables --seeds 10000 --seed ${{ github.run_number }}00000
+          - name: 10,000 seeds with commands that cross releases
+            verb: simulate --tables --rollouts --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with the restore of a shard
             verb: simulate --shard-restore --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 2,000 seeds with placement

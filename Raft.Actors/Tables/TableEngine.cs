@@ -26,7 +26,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public TableEngine(RaftMachine machine, TableRelease release, TableSchema schema)
     {
         (_machine, _release, Schema, _applied) = (machine, release, schema, TableState.Empty(schema));
-        release.Handlers.Stored = _handlers = new TableHandlers(release, () => _applied.Binding);
+        release.Handlers.Stored = _handlers = new TableHandlers(release, schema, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
         StepsHash = schema.HashOfSteps();
     }
@@ -66,6 +66,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public int Level => FeatureLevel.Tables - 1 + Schema.Newest;
 
+    /// <summary>The applied catalog, as this release sees it.</summary>
     public CatalogBinding Binding => _applied.Binding;
 
     public TableFit Fit => _applied.Binding.Fit;
@@ -104,8 +105,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public IResultDuties DutiesOn(
         INodeState node, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
     {
-        Node = node.Settings.Node;
-        return new TableWatch(node, this, images, observer, submit);
+        var watch = new TableWatch(node, this, images, observer, submit);
+        (Node, _handlers.AwaitsHandover) = (node.Settings.Node, watch.Handover.Request);
+        return watch;
     }
 
     public bool MayGrow(ReadOnlyMemory<byte> command) => _machine.Grows(_handlers, command) ?? false;

@@ -70,7 +70,7 @@ internal sealed class Follower : Role
             case AppendEntries append: OnAppendEntries(from, append, turn); break;
             case InstallSnapshot chunk: OnInstallSnapshot(from, chunk, turn); break;
             case VoteReply reply: OnVoteReply(from, reply, turn); break;
-            case TimeoutNow: Campaign($"{from} transfers leadership", ElectionTrigger.Leader, turn); break;
+            case TimeoutNow order: TakeOver(from, order, turn); break;
             case ReadIndexReply reply: _reads.Confirm(reply, turn); break;
             case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;                     // answers to requests from its time as candidate or leader

@@ -196,6 +196,15 @@ internal sealed class Replica
     internal Func<NodeId, bool> IsCompatible { get; init; } = _ => true;
 
     /// <summary>
+    /// Whether a member's release understands all that this node's does. A leader prefers such a successor, and gives
+    /// way to a higher priority only for one, since any other might hand the lead back.
+    /// </summary>
+    internal Func<NodeId, bool> KnowsAsMuch { get; init; } = _ => true;
+
+    /// <summary>The term for which an operator has made this node the leader, or 0.</summary>
+    internal long ChosenTerm { get; set; }
+
+    /// <summary>
     /// The library feature level to which the next command raises the log if all members support it; or 0.
     /// </summary>
     internal int WantedLibraryLevel { get; init; }

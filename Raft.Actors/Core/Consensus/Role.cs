@@ -176,6 +176,12 @@ internal abstract class Role(Replica replica)
             Candidate.StartElection(replica, reason, order, turn);
     }
 
+    protected void TakeOver(NodeId leader, TimeoutNow order, Turn turn)
+    {
+        replica.ChosenTerm = order.IsOrdered ? order.Term + 1 : 0;
+        Campaign($"{leader} transfers leadership", ElectionTrigger.Leader, turn);
+    }
+
     /// <summary>
     /// Starts an election because an operator requested it. The others vote although they have a leader, but not while
     /// it may have a lease. This node's own vote follows the same rule.

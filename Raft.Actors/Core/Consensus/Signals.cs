@@ -32,6 +32,9 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     /// <summary>See <see cref="PeerEnvelope.MachineReport"/>.</summary>
     public int MachineReport { get; init; }
 
+    /// <summary>See <see cref="PeerEnvelope.Knowledge"/>.</summary>
+    public ReadOnlyMemory<byte> Knowledge { get; init; }
+
     /// <summary>See <see cref="PeerEnvelope.HasApplied"/>.</summary>
     public long? HasApplied { get; init; }
 
@@ -60,6 +63,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
             History = envelope.History,
             Shortage = envelope.Shortage,
             MachineReport = envelope.MachineReport,
+            Knowledge = envelope.Knowledge,
             Classes = envelope.Classes,
             HasApplied = envelope.HasApplied,
             Failure = envelope.Failure,
@@ -231,7 +235,11 @@ internal sealed record ChangeMembers(long Ticket, ChangeMembership Change) : Sig
 /// <param name="Ticket">Returned with the answer; 0 if nobody waits for it.</param>
 /// <param name="To">The next leader, or null for the best voter.</param>
 /// <param name="Reason">The reason, as a clause for the log.</param>
-internal sealed record StartTransfer(long Ticket, NodeId? To, string Reason = "an operator requested it") : Signal;
+internal sealed record StartTransfer(long Ticket, NodeId? To, string Reason = StartTransfer.Ordered) : Signal
+{
+    /// <summary>The reason of each transfer that the node has not decided by itself.</summary>
+    public const string Ordered = "an operator requested it";
+}
 
 /// <summary>
 /// A snapshot is durable, so the entries up to <paramref name="RetainFrom"/> can be deleted from memory.

@@ -23,6 +23,9 @@ internal interface IResultDuties
     /// <summary>See <see cref="PeerEnvelope.MachineReport"/>.</summary>
     int Report { get; }
 
+    /// <summary>See <see cref="PeerEnvelope.Knowledge"/>.</summary>
+    ReadOnlyMemory<byte> Knowledge { get; }
+
     /// <summary>Whether this node's release may run timers and effects.</summary>
     bool MayWork { get; }
 
@@ -37,6 +40,9 @@ internal interface IResultDuties
 
     /// <summary>Whether a member is known to be able to compute results.</summary>
     bool IsCompatible(NodeId member);
+
+    /// <inheritdoc cref="Replica.KnowsAsMuch"/>
+    bool KnowsAsMuch(NodeId member);
 
     /// <summary>The leader's refusal of a command, or null.</summary>
     CommandAnswer? Refuse(ReadOnlyMemory<byte> command);

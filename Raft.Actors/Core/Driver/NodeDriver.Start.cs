@@ -134,6 +134,7 @@ internal sealed partial class NodeDriver
                 ? new BatchRehearsal(this, this, own, _observer, _random).Run
                 : null,
             IsCompatible = member => Results?.IsCompatible(member) != false,
+            KnowsAsMuch = member => Results?.KnowsAsMuch(member) != false,
             HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
             WantedLibraryLevel = Abilities.PendingWork is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,

@@ -64,6 +64,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             UtcMs = node.WallClock.ReadingFor(message),
             History = Replica.History.ClaimFor(to),
             MachineReport = node.Succession?.StoredVersion ?? node.Results?.Report ?? 0,
+            Knowledge = message is AppendReply && node.Results is { } results ? results.Knowledge : default,
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0)

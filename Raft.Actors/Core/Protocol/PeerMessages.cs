@@ -46,6 +46,12 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// </summary>
     internal int MachineReport { get; init; }
 
+    /// <summary>
+    /// With an <see cref="AppendReply"/>: what the release of a state machine that writes results understands, in that
+    /// machine's own format. Empty before 0.8.0.
+    /// </summary>
+    internal ReadOnlyMemory<byte> Knowledge { get; init; }
+
     /// <summary>The levels at which the classes of the sender's machine begin; null without successors.</summary>
     internal IReadOnlyList<int>? Classes { get; init; }
 
@@ -187,7 +193,11 @@ internal sealed record AppendReply(
 /// Tells the receiver to start an election at once, to transfer leadership to it (§3.10 of the thesis).
 /// </summary>
 /// <param name="Term">The leader's term.</param>
-internal sealed record TimeoutNow(long Term) : PeerMessage(Term);
+internal sealed record TimeoutNow(long Term) : PeerMessage(Term)
+{
+    /// <summary>Whether an operator has requested the transfer. False from a leader before 0.8.0.</summary>
+    public bool IsOrdered { get; init; }
+}
 
 /// <summary>A follower requests the read index for a linearizable read (§6.4 of the thesis).</summary>
 /// <param name="Term">The follower's term.</param>

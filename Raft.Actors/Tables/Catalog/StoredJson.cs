@@ -1,8 +1,8 @@
 using System.Buffers;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using Place = Raft.Actors.Machines.ShapePlace;
 
 namespace Raft.Actors.Machines;
 
@@ -188,7 +188,8 @@ internal static class StoredJson
             throw Unknown($"{place.Path}.{text}");
     }
 
-    private static bool IsDefault(JsonElement value, Place record, Shape part) =>
+    /// <summary>Whether a value of a record's property is the catalog's default.</summary>
+    public static bool IsDefault(JsonElement value, Place record, Shape part) =>
         part.Default is not null && AreEqual(value, Parse(Write(to => WriteDefault(to, record, part))));
 
     private static void WriteDefault(Utf8JsonWriter to, Place record, Shape part)
@@ -250,30 +251,5 @@ internal static class StoredJson
         using (var to = new Utf8JsonWriter(bytes, Writing))
             write(to);
         return bytes.WrittenMemory;
-    }
-
-    /// <summary>A stored shape with its parents, and that of the release if it has one.</summary>
-    private sealed class Place(Shape stored, Shape? own, Place? parent)
-    {
-        public Shape Stored => stored;
-
-        public Shape? Own => own;
-
-        public string Path => stored.PathIn(parent?.Path ?? "");
-
-        public IEnumerable<Shape> Properties => stored.Parts.Where(part => !part.IsChoice);
-
-        public Place Enter(Shape part) => Below(part, own?.Find(part.Name, part.IsChoice));
-
-        public Place Item(int at) => Below(stored.Parts[at], own?.Parts[at]);
-
-        public Place VariantOf(JsonElement value) => !value.TryGetProperty(stored.Type, out var name) ? this
-            : Enter(stored.Find(name.ToString(), isChoice: true) ?? throw Unknown($"{Path}({name})"));
-
-        private Place Below(Shape part, Shape? ownPart) => part.Kind == ShapeKind.Recursive
-            ? Up(int.Parse(part.Type, CultureInfo.InvariantCulture) - 1)
-            : new(part, ownPart, this);
-
-        private Place Up(int levels) => levels == 0 ? this : parent?.Up(levels - 1) ?? this;
     }
 }

@@ -35,7 +35,7 @@ internal sealed class ResultDraft(
         }
 
         tables.Rows.ThrowIfDiskFailed();
-        if (result.Outcome == ResultOutcome.NeedsUpgrade)
+        if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSenderBehind)
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
         return (result, thrown is CommandFailedException ? null : thrown);
     }

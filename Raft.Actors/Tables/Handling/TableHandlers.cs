@@ -4,18 +4,30 @@ namespace Raft.Actors.Machines;
 /// Runs the user's handlers in a <see cref="TableTransaction"/>, and reads their messages by the catalog.
 /// </summary>
 /// <param name="release">What the constructor has declared.</param>
+/// <param name="schema">The same as data.</param>
 /// <param name="applied">Returns the applied catalog, for code outside a transaction.</param>
-internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> applied)
+internal sealed class TableHandlers(TableRelease release, TableSchema schema, Func<CatalogBinding> applied)
     : HandlerHost(release.Handlers), IStoredMessages
 {
     private volatile EntryStep _step = new(PendingWork.Empty);
     private AppliedRows? _rows;
+
+    /// <inheritdoc cref="ReleaseHandover.Request"/>
+    public Func<bool> AwaitsHandover { get; set; } = () => false;
 
     public override EntryStep Applied => _step;
 
     public override IFeedStep Shown => _rows ??= new(applied(), release.Format);
 
     private TypedBytes Bytes => Handlers.Bytes;
+
+    /// <summary>The records that rows can contain.</summary>
+    private HashSet<Type> RowRecords => field ??=
+        [.. schema.Root.Parts.Where(part => TableSchema.GroupOf(part).Length == 0).SelectMany(RecordsIn)];
+
+    /// <summary>The names in the catalog of the messages that can contain such a record.</summary>
+    private HashSet<string> WithRows => field ??=
+        [.. schema.Root.Parts.Where(part => RecordsIn(part).Any(RowRecords.Contains)).Select(part => part.Name)];
 
     private TableTransaction? Current => TableScope.TablesOf(Handlers);
 
@@ -31,13 +43,16 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         {
             var message = StoredMessage.Read(entry.Command)
                 ?? throw new CommandFailedException("the bytes are no command of a RaftTableMachine");
-            var reply = RunOnce(scope, tables, message);
+            var reply = RunOnce(scope, message, entry.Cause, savepoint);
             var work = scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0);
             tables.CheckSize(reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf));
             return new EntryStep(work) { CommandBytes = entry.Command, ReplyBytes = reply };
         }
         catch
         {
+            if (tables is { Obstacle: { TooOld: not null } unknown, IsSenderBehind: false } && AwaitsHandover())
+                tables.Postpone($"{unknown.Message}, so another node takes the lead");
+
             // The handler may have turned the real cause into an exception of its own.
             var cause = tables.Obstacle ?? scope.Missing;
             tables.RollBack(savepoint);
@@ -96,8 +111,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     // The code that the node calls outside of requests sees no tables.
     protected override HandlerScope ToLook() => new(Handlers, Applied.PendingWork, null);
 
-    private ReadOnlyMemory<byte> RunOnce(HandlerScope scope, TableTransaction tables, StoredMessage message)
+    private ReadOnlyMemory<byte> RunOnce(TableScope scope, StoredMessage message, EntryCause cause, RowChanges before)
     {
+        var tables = scope.Tables;
         var handler = Handlers.OfCommand(message.Name)
             ?? throw tables.Fail(StoredJson.Unknown($"the command '{message.Name}'"));
         var receipt = release.OnceKeys.TryGetValue(message.Name, out var once)
@@ -105,16 +121,27 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             : null;
         if (receipt?.FirstReply(Bytes, handler.Reply) is { } first)
             return first;
-        var value =
-            handler.Run(Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type)));
-        var written = Bytes.WriteJson(value, handler.Reply, Purpose.Answer);
+        var command = Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type));
+        var shapes = tables.Binding[MessageKind.Command, message.Name];
+        var foreign = shapes.KnowsAll && !WithRows.Contains(shapes.Own.Name)
+            ? null
+            : Readable(tables, () => ForeignCommand.Of(message, shapes, RowRecords));
+        if (foreign?.Ignored is { } unknown && AwaitsHandover())
+            throw tables.Fail(StoredJson.Unknown(unknown));
+        var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
             throw caught;
+        // Nobody could send a timer or the result of an effect again from another release.
+        if (cause == EntryCause.Client)
+            foreign?.Check(tables, before);
         tables.Unfilled?.Fill();
         receipt?.Keep(written);
         return written;
     }
+
+    private static IEnumerable<Type> RecordsIn(Shape shape) =>
+        shape.Flatten().Where(part => part.Kind is ShapeKind.Record or ShapeKind.Subclass).Select(part => part.Source!);
 
     private static T Readable<T>(TableTransaction tables, Func<T> read)
     {

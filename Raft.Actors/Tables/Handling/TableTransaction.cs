@@ -38,6 +38,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
+    /// <summary>Whether that is a lack of the sender's release, which no other leader could make up for.</summary>
+    public bool IsSenderBehind { get; private set; }
+
     /// <summary>What the present handler has read and set during a fill, or null.</summary>
     public UnfilledRows? Unfilled { get; set; }
 
@@ -60,6 +63,13 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
     public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
+
+    /// <summary>The same for a command whose sender needs another release.</summary>
+    public CommandFailedException BlameSender(string reason)
+    {
+        IsSenderBehind = true;
+        return Fail(TableFailure.NeedsUpgrade(reason));
+    }
 
     /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
     public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);

@@ -19,11 +19,9 @@ internal sealed class TableWatch(
     : IResultDuties, ICaller
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan TransferPause = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<NodeId, int> _reports = [];
-    private long _reportsTerm;
-    private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue, _transferAt = TimeSpan.MinValue;
+    private readonly MemberReleases _releases = new(node, tables);
+    private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
     private string? _warned;
     private bool _hasCheckedRestore;
 
@@ -32,6 +30,10 @@ internal sealed class TableWatch(
     /// catalog and found its release compatible, and otherwise 0.
     /// </summary>
     public int Report { get; private set; }
+
+    public ReadOnlyMemory<byte> Knowledge => _releases.OwnReport;
+
+    public ReleaseHandover Handover => field ??= new(node, _releases);
 
     public bool MayWork => tables.Fit == TableFit.Fits;
 
@@ -67,16 +69,11 @@ internal sealed class TableWatch(
     private bool HasCatalog =>
         node.HasState && Replica is { HasReplayed: true, IsJoining: false } && node.Applier.AppliedIndex > 0;
 
-    public void Heard(Received received)
-    {
-        if (_reportsTerm != node.Ledger.Term || _reports.Count > MemberRules.MaxMembers)
-            _reports.Clear();
-        _reportsTerm = node.Ledger.Term;
-        if (node.Ledger.Configuration.IsMember(received.From))
-            _reports[received.From] = received.MachineReport;
-    }
+    public void Heard(Received received) => _releases.Add(received);
 
     public bool IsCompatible(NodeId member) => ReportOf(member) != 0;
+
+    public bool KnowsAsMuch(NodeId member) => tables.Mismatch is not null || Handover.KnowsAsMuch(member);
 
     public CommandAnswer? Refuse(ReadOnlyMemory<byte> command)
     {
@@ -104,6 +101,8 @@ internal sealed class TableWatch(
         Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
+        if (Handover.TurnEnded() is { } transfer)
+            return transfer;
         if (!HasCatalog)
             return null;
         if (tables.Mismatch is { } why)
@@ -132,9 +131,7 @@ internal sealed class TableWatch(
 
     private static string Sentence(string why) => $"The node's release would misread the tables. {why}";
 
-    private int ReportOf(NodeId member) =>
-        member == node.Settings.Node ? Report
-        : _reportsTerm == node.Ledger.Term ? _reports.GetValueOrDefault(member) : 0;
+    private int ReportOf(NodeId member) => member == node.Settings.Node ? Report : _releases.StepsHashOf(member);
 
     private List<NodeId> NotUpgraded() =>
     [
@@ -163,19 +160,7 @@ internal sealed class TableWatch(
     {
         if (_warned != why)
             observer.Warns($"{Sentence(_warned = why)} The node replicates and votes, but runs no handler", null);
-        if (node.ActingLeader is not { } leader || node.Now < _transferAt)
-            return null;
-        var members = node.Ledger.Configuration;
-        foreach (var (peer, progress) in leader.Peers)
-        {
-            if (!IsCompatible(peer) || !members.Voters.Contains(peer) || members.Members[peer].Priority == 0
-                || progress.Match < Replica.CommitIndex || progress.Responds(node.Now, Replica.Settings) != true)
-                continue;
-            _transferAt = node.Now + TransferPause;
-            return new StartTransfer(0, peer, "its release would misread the tables");
-        }
-
-        return null;
+        return Handover.FromIncompatible();
     }
 
     /// <summary>The applied catalog shows whether a declaration has arrived.</summary>

@@ -50,7 +50,7 @@ internal abstract class ReplicaOnFiles(
             Members = members;
             inner.Configure?.Invoke(members);
         },
-        Rehearsal = inner.Rehearsal is { } own ? new UserRehearsal(own) : null,
+        Rehearsal = inner.Rehearsal is { } own ? Wrap(own) : null,
         Scrub = inner.Scrub,
         Shrink = inner.Shrink,
         LastChange = inner.LastChange,
@@ -109,6 +109,8 @@ internal abstract class ReplicaOnFiles(
 
     /// <summary>Checks the responses to queries about the present state.</summary>
     protected abstract void CheckQueries();
+
+    protected virtual IRehearsal Wrap(IRehearsal own) => new UserRehearsal(own);
 
     protected virtual ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command) =>
         machine.Apply(context, command);

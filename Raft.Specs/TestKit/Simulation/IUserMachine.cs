@@ -23,6 +23,11 @@ internal interface IUserMachine
     /// <param name="answer">The answer.</param>
     void Answered(long index, ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer);
 
+    /// <summary>Runs checks of its own on the cluster, which has recovered from the faults.</summary>
+    void AfterRecovery(SimulatedCluster cluster)
+    {
+    }
+
     /// <summary>Checks the state machine at the end of the run. Returns the broken rule, or null.</summary>
     /// <param name="failure">The exception that ended the run, or null.</param>
     string? Review(Exception? failure);

@@ -90,6 +90,7 @@ internal sealed class SimulationRun
             client.Stop();
         Converge(faultInjector);
         CheckAllDurable();
+        _cluster.User?.AfterRecovery(_cluster);
     }
 
     /// <summary>The clients rest for some time, so that leaders become idle during the faults.</summary>

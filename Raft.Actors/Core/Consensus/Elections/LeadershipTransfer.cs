@@ -18,6 +18,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
     private TimeSpan _until;
     private long _term;                         // the term of the transfer; the ledger may have a later one at its end
     private bool _isAsked;
+    private bool _isOrdered;
 
     /// <summary>Whether a transfer is in progress. The leader accepts no commands during a transfer.</summary>
     public bool IsInProgress => _transferee is not null;
@@ -70,6 +71,8 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
                 continue;
             if (replica.Reluctant.Contains(peer) || (!differs && replica.HasWrongClock(peer)))
                 continue;
+            if (!differs && !replica.KnowsAsMuch(peer))
+                continue;
             if (differs && progress.Match < replica.Ledger.Log.LastIndex)
                 continue;                       // it may wait for a snapshot, which this node does not send
             replica.Offers.Offered(peer, turn.Now);
@@ -84,7 +87,7 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
         if (_transferee != peer || progress.Match != replica.Ledger.Log.LastIndex)
             return;
         (_isAsked, HasSentTimeoutNow) = (true, true);
-        turn.Request(peer, new TimeoutNow(replica.Ledger.Term));
+        turn.Request(peer, new TimeoutNow(replica.Ledger.Term) { IsOrdered = _isOrdered });
     }
 
     /// <summary>Sends TimeoutNow to the best voter, because this leader steps down.</summary>
@@ -132,13 +135,15 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
     {
         turn.Note(new Decision.TransferStarted(transferee, replica.Ledger.Term, reason));
         (_transferee, _ticket, _term) = (transferee, ticket, replica.Ledger.Term);
+        _isOrdered = reason == StartTransfer.Ordered;
         _until = turn.Now + Settings.ElectionTimeoutMax + replica.LoadScaling.Patience;
         Continue(transferee, progress, turn);
     }
 
     /// <summary>
     /// Chooses the next leader. In order of importance, it prefers a voter that has answered recently, that is neither
-    /// reluctant nor has a wrong clock, that lacks at most one batch, and that has been up the longest.
+    /// reluctant nor has a wrong clock, that lacks at most one batch, whose release knows as much as this
+    /// one, and that has been up the longest.
     /// <para>
     /// Log length alone would mislead: without writes, a dead node's log is as long as the others'. Uptime counts
     /// because a node that has just started is slow at first.
@@ -156,9 +161,9 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
 
         return best;
 
-        (bool, bool, bool, TimeSpan, long) Rank(NodeId peer, Progress progress) => (
+        (bool, bool, bool, bool, TimeSpan, long) Rank(NodeId peer, Progress progress) => (
             pace.IsAnswered(progress, now), !replica.Reluctant.Contains(peer) && !replica.HasWrongClock(peer),
-            progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex,
+            progress.Match + Settings.MaxBatchEntries >= replica.CommitIndex, replica.KnowsAsMuch(peer),
             -progress.AnsweredSince, progress.Match);
     }
 

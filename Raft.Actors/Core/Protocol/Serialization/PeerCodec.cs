@@ -22,7 +22,7 @@ internal static class PeerCodec
         Format.Message<VoteReply>("VR", Write, ReadVoteReply),
         Format.Message<AppendEntries>("AE", Write, ReadAppendEntries),
         Format.Message<AppendReply>("AR", Write, ReadAppendReply),
-        Format.Message<TimeoutNow>("TN", (to, m) => to.Numbers(m.Term), from => new TimeoutNow(ReadTerm(from))),
+        Format.Message<TimeoutNow>("TN", (to, m) => to.Numbers(m.Term, m.IsOrdered ? 1 : 0), ReadTimeoutNow),
         Format.Message<ReadIndexRequest>("RI", (to, m) => to.Numbers(m.Term, m.Read), ReadReadIndexRequest),
         Format.Message<ReadIndexReply>("RR", (to, m) => to.Numbers(m.Term, m.Read, m.Index), ReadReadIndexReply),
         Format.Message<InstallSnapshot>("IS", Write, ReadInstallSnapshot),
@@ -67,6 +67,7 @@ internal static class PeerCodec
         to.NumberOrNull(60, envelope.HasApplied);
         if (envelope.Failure is { } failure)
             to.Text(61, SymptomCodec.Writable(failure));
+        to.Bytes(62, envelope.Knowledge);
     }
 
     private static PeerEnvelope ReadEnvelope(WireReader from)
@@ -79,6 +80,7 @@ internal static class PeerCodec
         HistoryClaim? history = null;
         int shards = 0, shortage = 0, library = 0, stored = 0;
         List<int>? classes = null;
+        ReadOnlyMemory<byte> knowledge = default;
         PeerMessage? message = null;
         while (from.Next())
         {
@@ -100,6 +102,7 @@ internal static class PeerCodec
                 case 46: (classes ??= []).Add(from.SmallNumber() - 1); break;
                 case 60: applied = from.Number(); break;
                 case 61: failure = from.Text(); break;
+                case 62: knowledge = from.Bytes(); break;
                 case >= FirstMessageField and var field when field - FirstMessageField < Messages.Length:
                     message = (PeerMessage)Messages[field - FirstMessageField].Read(from.Message());
                     break;
@@ -126,6 +129,7 @@ internal static class PeerCodec
             Classes = classes,
             HasApplied = applied,
             Failure = failure,
+            Knowledge = knowledge,
         };
     }
 
@@ -241,6 +245,13 @@ internal static class PeerCodec
             LeaseMs = field[8],
             Hashes = hashes,
         };
+    }
+
+    private static TimeoutNow ReadTimeoutNow(WireReader from)
+    {
+        Span<long> field = stackalloc long[3];
+        from.Numbers(field);
+        return new TimeoutNow(field[1]) { IsOrdered = field[2] != 0 };
     }
 
     private static long ReadTerm(WireReader from)

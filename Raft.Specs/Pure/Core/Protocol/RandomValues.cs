@@ -22,6 +22,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             UtcMs = s.Number(),
             Shards = s.Random.Next(40),
             MachineReport = s.Random.Next(5),
+            Knowledge = s.Bytes(),
             Classes = s.Coin() ? [0, 1002 + s.Random.Next(5)] : null,
             History = s.Coin() || s.Coin() ? new HistoryClaim(s.Number(), s.Number(), s.Number()) : null,
         },
@@ -55,7 +56,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             LeaseMs = s.Number(),
             Hashes = s.Reports(),
         },
-        [typeof(TimeoutNow)] = s => new TimeoutNow(s.Number()),
+        [typeof(TimeoutNow)] = s => new TimeoutNow(s.Number()) { IsOrdered = s.Coin() },
         [typeof(ReadIndexRequest)] = s => new ReadIndexRequest(s.Number(), s.Number()),
         [typeof(ReadIndexReply)] = s => new ReadIndexReply(s.Number(), s.Number(), s.Number()),
         [typeof(InstallSnapshot)] = s => new InstallSnapshot(

@@ -14,7 +14,8 @@ internal static partial class MutantList
     [
         .. OfTheCodecs, .. OfTheMachines, .. OfTheStore, .. OfTheOfflineTools, .. OfTheContainers, .. OfTheLocks,
         .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
-        .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All, .. CatalogMutants.All,
+        .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All,
+        .. RolloutMutants.All, .. CatalogMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

@@ -1,0 +1,134 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Handling;
+
+/// <summary>Commands whose sender has other properties than a leader that cannot hand over.</summary>
+public sealed class ForeignCommandSpecs : TableBench
+{
+    private static readonly Patient Ana = new("Ana", [new("a", 5), new("b")], "penicillin");
+
+    [Fact]
+    public void An_older_senders_row_does_not_reset_a_stored_value()
+    {
+        var patients = DeployNew();
+        Send(new Save<Patient>(1, Ana with { Lines = [] }));
+
+        var refused = Assert.Throws<CommandFailedException>(() => Send(new Save<OldPatient>(1, new("Anna", []))));
+
+        Assert.Contains("the sender's release does not know items.Allergy", refused.Message);
+        Assert.Equal([], refused.TooOld!);
+        Assert.Equal(Ana with { Lines = [] }, Read(() => patients[1]));
+    }
+
+    [Fact]
+    public void Neither_does_it_in_the_items_of_a_list_or_by_removing_the_row_first()
+    {
+        DeployNew(removesFirst: true);
+        Send(new Save<Patient>(1, Ana with { Allergy = null }));
+
+        Assert.Contains("items.Lines.Vat", NeedsUpgrade(() => Send(new Save<OldPatient>(1, new("Ana", [new("a")])))));
+    }
+
+    [Fact]
+    public void It_can_create_a_row_replace_one_that_has_only_defaults_and_add_an_item()
+    {
+        var patients = DeployNew();
+        Send(new Save<Patient>(1, Ana));
+
+        Send(new Save<OldPatient>(2, new("Ben", [new("a")])));
+        Send(new Save<OldPatient>(2, new("Benno", [])));
+        Send(new AddLine<OldLine>(1, new("c")));
+
+        Assert.Equal(new Patient("Benno", []), Read(() => patients[2]));
+        Assert.Equal(Ana with { Lines = Ana.Lines.Add(new("c")) }, Read(() => patients[1]));
+    }
+
+    [Fact]
+    public void A_sender_that_has_the_property_can_reset_it_and_so_can_a_command_with_its_own_properties()
+    {
+        var patients = DeployNew();
+        Send(new Save<Patient>(1, Ana));
+        Send(new Save<Patient>(2, Ana));
+
+        Send(new Save<Patient>(1, Ana with { Allergy = null }));
+        Send(new OldEdit(2, "Ben"));
+
+        Assert.Equal((null, null), Read(() => (patients[1].Allergy, patients[2].Allergy)));
+    }
+
+    [Fact]
+    public void An_older_timer_saves_its_row_as_it_is()
+    {
+        DeployOld();
+        Do(() => Machine.Later(new Save<OldPatient>(1, new("Anna", []))));
+        var patients = DeployNew();
+        Send(new Save<Patient>(1, Ana));
+
+        Tick();
+
+        Assert.Equal(new Patient("Anna", []), Read(() => patients[1]));
+    }
+
+    [Fact]
+    public void An_old_leader_refuses_a_default_only_for_a_row_that_has_a_hidden_value()
+    {
+        DeployNew();
+        Send(new Save<Patient>(1, Ana));
+        Send(new Save<Patient>(2, new("Ben", [])));
+        var patients = DeployOld();
+
+        var reason = NeedsUpgrade(() => Send(new Edit(1, "Anna", Allergy: null)));
+        Send(new Edit(2, "Benno", Allergy: null));
+        Send(new OldEdit(1, "Anne"));
+
+        Assert.Contains("does not know command:edit.Allergy", reason);
+        Assert.Equal(("Anne", "Benno"), Read(() => (patients[1].Name, patients[2].Name)));
+    }
+
+    private RaftTable<int, Patient> DeployNew(bool removesFirst = false) => Deploy<Patient>((release, patients) =>
+    {
+        release.On((Save<Patient> save) =>
+        {
+            if (removesFirst)
+                patients.Remove(save.Key);
+            return Set(patients, save.Key, save.Row);
+        });
+        release.On((AddLine<Line> add) =>
+            Set(patients, add.Key, patients[add.Key] with { Lines = patients[add.Key].Lines.Add(add.Line) }));
+        release.On((Edit edit) =>
+            Set(patients, edit.Key, patients[edit.Key] with { Name = edit.Name, Allergy = edit.Allergy }));
+    });
+
+    private RaftTable<int, OldPatient> DeployOld() => Deploy<OldPatient>((release, patients) =>
+    {
+        release.On((Save<OldPatient> save) => Set(patients, save.Key, save.Row));
+        release.On((OldEdit edit) => Set(patients, edit.Key, patients[edit.Key] with { Name = edit.Name }));
+    });
+
+    private static int Set<TRow>(RaftTable<int, TRow> table, int key, TRow row)
+        where TRow : notnull
+    {
+        table.Set(key, row);
+        return key;
+    }
+
+    private sealed record OldLine(string Code);
+
+    private sealed record Line(string Code, int Vat = 7);
+
+    private sealed record OldPatient(string Name, RaftList<OldLine> Lines);
+
+    private sealed record Patient(string Name, RaftList<Line> Lines, string? Allergy = null);
+
+    [RaftType("save")]
+    private sealed record Save<TRow>(int Key, TRow Row) : IRaftCommand<int>;
+
+    [RaftType("add-line")]
+    private sealed record AddLine<TLine>(int Key, TLine Line) : IRaftCommand<int>;
+
+    [RaftType("edit")]
+    private sealed record OldEdit(int Key, string Name) : IRaftCommand<int>;
+
+    [RaftType("edit")]
+    private sealed record Edit(int Key, string Name, string? Allergy = null) : IRaftCommand<int>;
+}

@@ -1,0 +1,35 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Tables.Handling;
+using Raft.Specs.Pure.Tables.Node;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs in the commands for tables that cross releases.</summary>
+internal static class RolloutMutants
+{
+    private const string Simulated = nameof(RolloutSimulationSpecs);
+
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        new("rollouts: a leader does not hand over for a default", nameof(TableHandlers),
+            "is { } unknown && AwaitsHandover()", "is \"\" and var unknown") { Spec = nameof(HandoverSpecs) },
+        new("rollouts: a leader hands over to any other release", nameof(ReleaseHandover),
+            "?.Includes(releases.Own) == true", "?.Sum is not null") { Spec = nameof(HandoverSpecs) },
+        new("rollouts: a leader hands over to its own release", nameof(ReleaseHandover),
+            "Count > releases.Own.Count", "Count >= releases.Own.Count") { Spec = nameof(HandoverSpecs) },
+        new("rollouts: a failed handover is repeated at once", nameof(ReleaseHandover),
+            "Tries.Offered(next, now);", "") { Spec = nameof(HandoverSpecs) },
+        new("rollouts: a priority hands the lead back", nameof(LeadershipTransfer),
+            "!differs && !replica.KnowsAsMuch(peer)", "peer == replica.Self")
+        {
+            IsForSpecs = true, Spec = nameof(HandoverSpecs),
+        },
+        new("rollouts: a chosen default leaves a hidden value", nameof(ForeignCommand),
+            "Ignored is not null && !table", "Ignored is \"\" && !table") { Spec = Simulated },
+        new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
+            "Assumed.Count > 0 &&", "Assumed.Count < 0 &&") { Spec = Simulated },
+        new("rollouts: an older timer waits for ever", nameof(TableHandlers),
+            "if (cause == EntryCause.Client)", "if (cause != EntryCause.Tick)") { Spec = nameof(ForeignCommandSpecs) },
+    ];
+}
