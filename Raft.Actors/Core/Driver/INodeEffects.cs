@@ -122,6 +122,20 @@ internal interface IMarkSharing
 /// <summary>The caller that waits for the answer to a request.</summary>
 internal interface ICaller
 {
+    /// <summary>Identifies the client that has numbered the call, or is null.</summary>
+    object? Client => null;
+
+    /// <summary>Whether that client runs in the node's process.</summary>
+    bool IsInProcess => true;
+
     /// <summary>Sends the answer. Called once for each request.</summary>
     void Answer(ClientAnswer answer);
+
+    /// <summary>
+    /// Replaces <see cref="Answer"/> for a resent read whose earlier try gets the answer. To the client, this try is a
+    /// lost message.
+    /// </summary>
+    void Dismiss()
+    {
+    }
 }

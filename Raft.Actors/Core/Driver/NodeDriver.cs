@@ -147,6 +147,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (_isStopped)
             return;
         _timer.Forget();
+        _server.Reads.Continue();
         var now = Now;
         Role?.Replica.LoadScaling = _effects.LoadScaling;
         _snapshots.CheckDeadline(now);
@@ -349,7 +350,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
 
     public void Arm()
     {
-        var at = _requests.DueAt;
+        var at = Earlier(_requests.DueAt, _server.Reads.DueAt);
         if (_write.DueAt is { } deadline)
             at = Earlier(at, deadline);
         else if (Role is not null && !_isSuspended)

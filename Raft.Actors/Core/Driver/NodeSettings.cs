@@ -59,6 +59,9 @@ public record NodeSettings
     /// </summary>
     public TimeSpan MarkInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>How long queries may run before the node's other work gets its turn.</summary>
+    internal TimeSpan ReadBudget { get; init; } = TimeSpan.FromMilliseconds(10);
+
     /// <summary>The time without a command after which a client session ends, by the cluster's clock.</summary>
     public TimeSpan SessionIdleLimit { get; init; } = TimeSpan.FromHours(1);
 

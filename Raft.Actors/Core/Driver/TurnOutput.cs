@@ -15,7 +15,7 @@ internal sealed class TurnOutput(
         foreach (var (ticket, outcome) in turn.Answers)
             requests.Answer(ticket, outcome, node.Now);
         foreach (var grant in turn.Reads)
-            server.AnswerRead(grant.Ticket);
+            server.Reads.Add(grant.Ticket);
     }
 
     /// <summary>Reports new members and their addresses before the node sends them messages.</summary>

@@ -41,6 +41,11 @@ internal sealed record MachineAbilities
     /// </summary>
     public Func<ReadOnlyMemory<byte>, Func<(ReadOnlyMemory<byte> Result, long Position)>?>? QueryLater { get; init; }
 
+    /// <summary>
+    /// What a background query shares with others that probably take as long: the name of its type, or its first byte.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, string?> KindOf { get; init; } = query => Convert.ToHexString(query.Span[..1]);
+
     /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
     public bool StopsWhenOutnumbered { get; init; }
 
@@ -69,6 +74,9 @@ internal sealed record MachineAbilities
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     public Action? EmptyLog { get; init; }
+
+    /// <summary>The size of that log if a view has kept the last commit from emptying it; otherwise 0.</summary>
+    public Func<long>? PinnedLogBytes { get; init; }
 
     /// <summary>The position of the last change if the image lacks it, or 0. The snapshot keeps it.</summary>
     public Func<long> LastChange { get; init; } = () => 0;

@@ -105,6 +105,12 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
     /// reach the caller. A node of version 0.4.0 or earlier ignores it.
     /// </summary>
     public bool WantsRelay { get; init; }
+
+    /// <summary>
+    /// How much longer the caller of a read waits, in milliseconds; 0 if it is not known. A node of version 0.7.0 or
+    /// earlier ignores it.
+    /// </summary>
+    public int DeadlineMs { get; init; }
 }
 
 /// <summary>The state has other rights than those that were checked, so this try had no effect.</summary>

@@ -36,6 +36,8 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         Scrub = Scrub,
         Shrink = () => _state.Rows.Shrink(),
         SupportedBytes = SupportedBytes,
+        EmptyLog = () => _state.Rows.EmptyLog(),
+        PinnedLogBytes = () => _state.Rows.File?.PinnedLogBytes ?? 0,
         Measure = _ => _state.Memory,
         ReserveFor = command =>
             JournalCommand.KindOf(command) == CommandKind.Reserved ? JournalLimits.ReserveBytes : 0,

@@ -71,6 +71,12 @@ internal sealed class NodeAnswers
     {
         public IActorRef Who => who;
 
+        public object Client => who;
+
+        public bool IsInProcess => !who.IsRemote();
+
+        public void Dismiss() => Forwarded();
+
         public void Answer(ClientAnswer answer) => answers.Send(who, call, who.IsRemote()
             ? answers._outgoing.Answer(who, call, answer, answers._envelopeBytes, answers._clock())
             : answer);

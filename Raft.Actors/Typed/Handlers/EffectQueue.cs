@@ -8,7 +8,8 @@ internal sealed record EffectAttempt(PendingEffect Effect, int Number = 1, ReadO
 
 /// <summary>
 /// Decides which effects a leader runs. Each type has its own places, and an effect that has failed gives up its place
-/// during its pause. So a failing effect blocks no other.
+/// during its pause. A retry may hang until its timeout, so retries get at most half of the places. So failing effects
+/// never block the others.
 /// </summary>
 /// <param name="concurrencyOf">The number of places for a type of effect.</param>
 /// <param name="shown">Gets the attempts for operators, or null.</param>
@@ -16,7 +17,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
 {
     private const long FirstPauseMs = 500, MaxPauseMs = 60_000;
 
-    private readonly SortedDictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, EffectLane> _lanes = new(StringComparer.Ordinal);
     private readonly Dictionary<EffectId, string> _problems = [];
     private EffectId _latest;
 
@@ -43,10 +44,10 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
         {
             while (lane.DueMs <= nowMs)
             {
-                var next = lane.Waiting.Dequeue();
+                var next = lane.Dequeue(nowMs);
                 if (work.Has(next.Effect.Id))
                 {
-                    lane.Free--;
+                    lane.Began(next);
                     begun.Add(next);
                     shown?.Set(next.Effect.Id, new(next.Number, true, _problems.GetValueOrDefault(next.Effect.Id)));
                 }
@@ -61,7 +62,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     /// <summary>Ends an attempt. After a problem the next one follows, with twice the pause of the last one.</summary>
     public void Ended(EffectAttempt attempt, string? problem, long nowMs)
     {
-        _lanes[attempt.Effect.Kind].Free++;
+        _lanes[attempt.Effect.Kind].Ended(attempt);
         if (problem is null)
         {
             Forget(attempt.Effect.Id);
@@ -79,11 +80,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     {
         shown?.EndPause(id);
         foreach (var lane in _lanes.Values)
-        {
-            if (lane.Waiting.UnorderedItems.FirstOrDefault(one => one.Element.Effect.Id == id).Element is { } waiting
-                && lane.Waiting.Remove(waiting, out _, out _, ReferenceEqualityComparer.Instance))
-                lane.Waiting.Enqueue(waiting, (0, id.Index, id.Number));
-        }
+            lane.MoveToFront(id);
     }
 
     private void Forget(EffectId id)
@@ -94,18 +91,9 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
 
     private void Add(EffectAttempt attempt, long dueMs)
     {
-        var (kind, id) = (attempt.Effect.Kind, attempt.Effect.Id);
+        var kind = attempt.Effect.Kind;
         if (!_lanes.TryGetValue(kind, out var lane))
-            _lanes[kind] = lane = new Lane { Free = concurrencyOf(kind) };
-        lane.Waiting.Enqueue(attempt, (dueMs, id.Index, id.Number));
-    }
-
-    private sealed class Lane
-    {
-        public PriorityQueue<EffectAttempt, (long DueMs, long, long)> Waiting { get; } = new();
-
-        public int Free { get; set; }
-
-        public long DueMs => Free > 0 && Waiting.TryPeek(out _, out var first) ? first.DueMs : long.MaxValue;
+            _lanes[kind] = lane = new EffectLane(concurrencyOf(kind));
+        lane.Add(attempt, dueMs);
     }
 }

@@ -32,6 +32,7 @@ internal sealed class ImmutableRunner(IImmutableMachine newest) : IMachineRunner
         HashLevel = new MachineHash(Versions).LevelOfActive,
         ChecksSnapshots = () => true,
         Rehearsal = Versions,
+        KindOf = TypedBytes.NameIn,
         Succession = Versions,
         PendingWork = new AppliedPendingWork(() => Active),
         Configure = Versions.Configure,

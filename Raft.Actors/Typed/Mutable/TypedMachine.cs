@@ -84,6 +84,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     {
         Hashed = this as IHashedState,
         ChecksSnapshots = () => CreateEmpty() is not null,
+        KindOf = TypedBytes.NameIn,
         Copies = 4,                             // the state, its capture, the second machine and the capture of that
     };
 

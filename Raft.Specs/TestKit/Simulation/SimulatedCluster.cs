@@ -316,6 +316,7 @@ internal sealed partial class SimulatedCluster
         Consensus = ChangesLeases && _nodes.TryGetValue(node, out var at) ? ChangeLease(at) : Settings,
         SnapshotEveryEntries = SnapshotEvery > 0 ? SnapshotEvery : long.MaxValue,
         SnapshotEveryBytes = long.MaxValue,
+        ReadBudget = TimeSpan.FromMilliseconds(SavesSlowly ? 0 : 10),       // queries take no time here
         CompareInterval = 3 * Settings.HeartbeatInterval,
         StateMemoryBytes = _nodes.TryGetValue(node, out var one) ? ((one.Ordinal + one.Crashes) % 4) switch
         {

@@ -191,11 +191,11 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public void Tell(Signal signal) => Do(driver => driver.Receive(signal));
 
     /// <summary>A request arrives. The node answers it once, unless it crashes before.</summary>
-    public void Ask(ClientCall call, Action<ClientAnswer> answer)
+    public void Ask(ClientCall call, Action<ClientAnswer> answer, object? client = null)
     {
         if (call.Request is ClientCommand command)
             cluster.AnswerChecker.Asked(command.Command.Span);
-        Ask(call, new Caller(this, call, answer));
+        Ask(call, new Caller(this, call, answer) { Client = client });
     }
 
     internal void Ask(ClientCall call, ICaller caller) => Do(driver => driver.Receive(call, caller));
@@ -353,6 +353,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     private sealed class Caller(SimulatedNode node, ClientCall call, Action<ClientAnswer> answer) : ICaller
     {
         private bool _isAnswered;
+
+        public object? Client { get; init; }
 
         public void Answer(ClientAnswer given)
         {

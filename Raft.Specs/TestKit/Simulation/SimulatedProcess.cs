@@ -60,7 +60,7 @@ internal sealed class SimulatedProcess : IClientEffects, ISimulatedClient
                 _cluster.Count(FaultKinds.LostAnswer);
             else
                 _cluster.After(TimeSpan.Zero, () => _calls.Receive(new ClientReturn(call.Call, answer), _cluster.Now));
-        });
+        }, client: this);
     }
 
     public void WakeAt(TimeSpan at)

@@ -261,8 +261,9 @@ internal sealed partial class ClientCalls(
         AwaitAnswer(call, now);
 
         // A node without a leader holds the request for this long. That is half the retry interval, so it has refused
-        // one try before the next arrives.
-        var waitMs = Math.Min((call.Until - now).TotalMilliseconds, Pace.OverdueAt(now).TotalMilliseconds / 2);
+        // one try before the next arrives. The node also concludes from it when a read's caller has left.
+        var leftMs = (call.Until - now).TotalMilliseconds;
+        var waitMs = Math.Min(leftMs, Pace.OverdueAt(now).TotalMilliseconds / 2);
         effects.Send(
             Node,
             new ClientCall(call.Number, call.Request, (int)waitMs)
@@ -273,6 +274,7 @@ internal sealed partial class ClientCalls(
                 Shards = call.Waiter?.Shard.Count ?? 0,
                 ShardNumber = call.Waiter?.Shard.Number ?? 0,
                 Rights = call.Waiter?.Rights ?? 0,
+                DeadlineMs = call.Request is ClientRead && leftMs < int.MaxValue ? (int)Math.Ceiling(leftMs) : 0,
             });
     }
 

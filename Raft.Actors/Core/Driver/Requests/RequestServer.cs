@@ -11,7 +11,7 @@ internal sealed class RequestServer(
     INodeState node, INodeThread thread, INodeEffects effects, Requests requests, SnapshotManager snapshots,
     MachineRestorer restorer)
 {
-    private readonly BackgroundQueries _slow = new(node, thread, effects, requests);
+    public ConfirmedReads Reads => field ??= new(node, thread, effects, requests, WithoutQuery);
 
     public Admission Admission { get; } = new(node, thread, requests, snapshots);
 
@@ -28,6 +28,8 @@ internal sealed class RequestServer(
     {
         if (!node.Gate.Admits(call))
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} belongs to another history"));
+        else if (call.Request is ClientRead && Reads.Callers.IsRepeated(call, caller))
+            caller.Dismiss();
         else if (call.Request is ClientCommand or ClientRead
             && node.Settings.Shard?.RefusalOf(call.Shards) is { } why)
             requests.Answer(caller, new CommandAnswer.Refused(why));
@@ -56,23 +58,18 @@ internal sealed class RequestServer(
         return null;
     }
 
-    /// <summary>Answers a confirmed read from the state machine.</summary>
-    public void AnswerRead(long ticket)
+    /// <summary>The answer to a confirmed read that the state machine must not get, or null.</summary>
+    private ClientAnswer? WithoutQuery(ClientRead read, long rights)
     {
-        if (requests.ReadOf(ticket) is not ({ Query: var query } read, var rights))
-            return;
         var refusal = restorer.IsBusy || node.Applier.AppliedIndex < Replica.Lost.State?.Committed
             ? "a snapshot is replacing this node's state"
-            : read.Consistency == ReadConsistency.Stale && !query.IsEmpty && !Replica.HasReplayed ? Serving.NotReplayed
+            : read is { Consistency: ReadConsistency.Stale, Query.IsEmpty: false } && !Replica.HasReplayed
+                ? Serving.NotReplayed
             : node.Comparison.Refusal;
-        if (refusal is not null)
-            requests.Answer(ticket, new ReadAnswer.Unavailable(refusal), node.Now);
-        else if (rights != 0 && !node.Abilities.HasRights(rights))
-            requests.Answer(ticket, RightsChanged.Instance, node.Now);
-        else if (AsksForVersions(read))
-            requests.Answer(ticket, node.Results?.Versions() ?? node.Succession!.Versions(), node.Now);
-        else if (!_slow.Take(ticket, query))
-            requests.Answer(ticket, node.Applier.Answer(query, _slow.Refusal), node.Now);
+        return refusal is not null ? new ReadAnswer.Unavailable(refusal)
+            : rights != 0 && !node.Abilities.HasRights(rights) ? RightsChanged.Instance
+            : AsksForVersions(read) ? node.Results?.Versions() ?? node.Succession!.Versions()
+            : null;
     }
 
     /// <summary>

@@ -40,15 +40,25 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     public long Admit(ClientCall call, ICaller caller, TimeSpan now, CommandCost cost = default)
     {
         _waiting[++_lastTicket] = new Waiter(
-            caller, call.Request as ClientRead, call.Rights, now, cost, call.Request is ClientCommand);
+            caller, call.Request is ClientRead ? call : null, now, cost, call.Request is ClientCommand);
         Cost += cost;
         observer.Admitted(_lastTicket, call);
         return _lastTicket;
     }
 
-    /// <summary>A waiting read with its <see cref="ClientCall.Rights"/>; no read if the ticket is unknown.</summary>
-    public (ClientRead? Read, long Rights) ReadOf(long ticket) =>
-        _waiting.TryGetValue(ticket, out var waiter) ? (waiter.Read, waiter.Rights) : default;
+    /// <summary>A waiting read, or null if the ticket is unknown.</summary>
+    public AdmittedRead? ReadOf(long ticket) => _waiting.TryGetValue(ticket, out var waiter) && waiter.Read is { } call
+        ? new(ticket, call, waiter.Caller, waiter.At)
+        : null;
+
+    /// <summary>Ends a read that is only a copy of another one: see <see cref="ICaller.Dismiss"/>.</summary>
+    public void Dismiss(long ticket, TimeSpan now)
+    {
+        if (!_waiting.Remove(ticket, out var waiter))
+            return;
+        observer.Answered(ticket, new ReadAnswer.Unavailable("an earlier try gets the answer"), now - waiter.At);
+        waiter.Caller.Dismiss();
+    }
 
     /// <summary>Answers a request that has no ticket.</summary>
     public void Answer(ICaller caller, ClientAnswer answer)
@@ -146,7 +156,7 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     };
 
     private readonly record struct Waiter(
-        ICaller Caller, ClientRead? Read, long Rights, TimeSpan At, CommandCost Cost, bool IsCommand)
+        ICaller Caller, ClientCall? Read, TimeSpan At, CommandCost Cost, bool IsCommand)
     {
         public bool IsRead => Read is not null;
     }

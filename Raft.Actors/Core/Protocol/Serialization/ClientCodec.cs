@@ -104,13 +104,14 @@ internal static class ClientCodec
         to.Number(10, call.Shards);
         to.Number(11, call.ShardNumber);
         to.Number(12, call.WantsRelay ? 1 : 0);
+        to.Number(13, call.DeadlineMs);
         to.Fixed64(40, call.Rights);
     }
 
     private static ClientCall ReadCall(WireReader from)
     {
         long call = 0, history = 0, rights = 0;
-        var (timeoutMs, version, frameBytes, shards, shardNumber) = (0, 0, 0, 0, 0);
+        var (timeoutMs, version, frameBytes, shards, shardNumber, deadlineMs) = (0, 0, 0, 0, 0, 0);
         var (isForwarded, wantsRelay) = (false, false);
         string? traceParent = null;
         var manifest = "";
@@ -129,6 +130,7 @@ internal static class ClientCodec
                 case 10: shards = from.SmallNumber(); break;
                 case 11: shardNumber = from.SmallNumber(); break;
                 case 12: wantsRelay = from.Flag(); break;
+                case 13: deadlineMs = from.SmallNumber(); break;
                 case 40: rights = from.Fixed64(); break;
                 case 4: manifest = from.Text(); break;
                 case 5: body = from.Message(); break;
@@ -146,6 +148,7 @@ internal static class ClientCodec
             Shards = shards,
             ShardNumber = shardNumber,
             WantsRelay = wantsRelay,
+            DeadlineMs = deadlineMs,
             Rights = rights,
         };
     }

@@ -38,6 +38,7 @@ internal sealed class StateFile : IDisposable
     private readonly string _path;
     private WriteStamp _stamp;                  // of the last transaction
     private long _checkpointed;                 // the generation that the last complete checkpoint has ended
+    private long _pinnedLogBytes;
     private bool _knowsAllPages;
 
     private StateFile(string path, string tables, SavedChecksums? saved)
@@ -66,6 +67,9 @@ internal sealed class StateFile : IDisposable
 
     /// <inheritdoc cref="IStateFile.Position"/>
     public long Position { get; private set; }
+
+    /// <summary>The size of SQLite's log if a view has kept it from being emptied, or 0. Any thread may ask.</summary>
+    public long PinnedLogBytes => Volatile.Read(ref _pinnedLogBytes);
 
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <param name="path">The path.</param>
@@ -143,7 +147,7 @@ internal sealed class StateFile : IDisposable
     /// <summary>Empties SQLite's log if a view has kept the last commit from doing so.</summary>
     public void EmptyLog()
     {
-        if (Writer.Checksums.NeedLog)
+        if (Writer.Checksums.NeedLog || PinnedLogBytes > 0)
             Checkpoint();
     }
 
@@ -200,17 +204,20 @@ internal sealed class StateFile : IDisposable
         (_stamp, Writer.Checksums.NeedLog) = (stamp, true);
     }
 
+    private void Checkpoint() =>
+        Volatile.Write(ref _pinnedLogBytes, TryCheckpoint() ? 0 : new FileInfo($"{_path}-wal").Length);
+
     /// <summary>Saves the checksums after the file has all pages of the log, and before it empties that.</summary>
-    private void Checkpoint()
+    private bool TryCheckpoint()
     {
         if (!Writer.Checkpoint(keepsLog: true))
-            return;
+            return false;
         var pages = Writer.Checksums.Main;
         _checkpointed = _stamp.Generation;
         if (_knowsAllPages && CheckedFiles.IsAvailable)
             new SavedChecksums(_checkpointed, Position, pages.PageBytes, pages.ToArray()).Write(_path);
         Writer.Checksums.NeedLog = false;
-        Writer.Checkpoint();
+        return Writer.Checkpoint();
     }
 
     private void InTransaction(Action write)

@@ -177,6 +177,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             Rights = s.Number(),
             Shards = s.Random.Next(40),
             WantsRelay = s.Coin(),
+            DeadlineMs = s.Random.Next(),
         },
         [typeof(AnswerOffer)] = s => new AnswerOffer(s.Number(), s.Text(), s.Bytes(), s.Number(), s.Random.Next()),
         [typeof(FetchPart)] = s => new FetchPart(s.Number(), s.Coin() ? s.Number() : null),

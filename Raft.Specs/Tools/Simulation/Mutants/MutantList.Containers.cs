@@ -14,6 +14,7 @@ internal static partial class MutantList
     [
         .. OfTheCodecs, .. OfTheMachines, .. OfTheStore, .. OfTheOfflineTools, .. OfTheContainers, .. OfTheLocks,
         .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
+        .. OverloadMutants.All,
         .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All,
         .. RolloutMutants.All, .. CatalogMutants.All,
     ];

@@ -33,7 +33,7 @@ internal static partial class MutantList
             "        Position += 1;"),
         new("answers reads before it has applied", nameof(NodeDriver),
             "        if (!_output.Apply(turn.Committed))\n",
-            "        foreach (var early in turn.Reads)\n            _server.AnswerRead(early.Ticket);\n"
+            "        foreach (var early in turn.Reads)\n            _server.Reads.Add(early.Ticket);\n"
                 + "        if (!_output.Apply(turn.Committed))\n",
             "etcd#7331") { Seed = 15 },
         new("forgets who waits for a refusal", nameof(TurnOutput),

@@ -17,6 +17,9 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     public long Position => file.Position;
 
+    /// <inheritdoc cref="StateFile.PinnedLogBytes"/>
+    public long PinnedLogBytes => file.PinnedLogBytes;
+
     public static StateFolder<RowFile<THead>> FolderAt(string folder) => new(folder, THead.Layout.FilePrefix, Open);
 
     public static RowFile<THead> Open(string path) => StateFile.Open(path, Tables, file => new RowFile<THead>(file));

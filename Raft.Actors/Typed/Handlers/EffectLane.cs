@@ -1,0 +1,49 @@
+using Attempts = System.Collections.Generic.PriorityQueue<Raft.Actors.Machines.EffectAttempt, (long DueMs, long, long)>;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The places for one type of effect, and the attempts that wait for them. Retries may use half of the places. A single
+/// place cannot be divided, so there a first attempt goes next after each retry.
+/// </summary>
+internal sealed class EffectLane(int places)
+{
+    private readonly Attempts _first = new(), _retries = new();
+    private int _running, _retrying;
+    private bool _wasRetry;
+
+    /// <summary>The time at which an attempt is due and has a place, or <see cref="long.MaxValue"/>.</summary>
+    public long DueMs => _running < places ? Math.Min(DueOf(_first), RetryDueMs) : long.MaxValue;
+
+    private long RetryDueMs => _retrying < Math.Max(1, places / 2) ? DueOf(_retries) : long.MaxValue;
+
+    public void Add(EffectAttempt attempt, long dueMs) =>
+        (attempt.Number == 1 ? _first : _retries).Enqueue(
+            attempt, (dueMs, attempt.Effect.Id.Index, attempt.Effect.Id.Number));
+
+    /// <summary>Removes the next attempt. Call it only if <see cref="DueMs"/> is reached.</summary>
+    public EffectAttempt Dequeue(long nowMs) =>
+        (DueOf(_first) <= (_wasRetry && places == 1 ? nowMs : RetryDueMs - 1) ? _first : _retries).Dequeue();
+
+    public void Began(EffectAttempt attempt)
+    {
+        _wasRetry = attempt.Number > 1;
+        (_running, _retrying) = (_running + 1, _retrying + (_wasRetry ? 1 : 0));
+    }
+
+    public void Ended(EffectAttempt attempt) =>
+        (_running, _retrying) = (_running - 1, _retrying - (attempt.Number > 1 ? 1 : 0));
+
+    /// <summary>Makes an effect due, and the first of its queue. It does nothing if that effect does not wait.</summary>
+    public void MoveToFront(EffectId id)
+    {
+        foreach (var queue in (Attempts[])[_first, _retries])
+        {
+            if (queue.UnorderedItems.FirstOrDefault(one => one.Element.Effect.Id == id).Element is { } waiting
+                && queue.Remove(waiting, out _, out _, ReferenceEqualityComparer.Instance))
+                Add(waiting, 0);
+        }
+    }
+
+    private static long DueOf(Attempts queue) => queue.TryPeek(out _, out var first) ? first.DueMs : long.MaxValue;
+}
