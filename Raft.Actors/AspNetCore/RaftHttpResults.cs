@@ -18,8 +18,8 @@ public static class RaftHttpResults
     /// command has no reply or the reply is null.
     /// </param>
     /// <returns>
-    /// That response; or 409 if the handler threw, 400 if the command is invalid, 503 if it was not applied and can be
-    /// sent again, and 504 if it may have been applied.
+    /// That response; or 409 if the handler threw, 400 if the command is invalid, 503 if this try was not applied and
+    /// can be repeated, and 504 if it may have been applied.
     /// </returns>
     public static async Task<IResult> ToHttpResult<TReply>(
         this Task<TypedAnswer<TReply>> sending, Func<TReply, IResult>? onReply = null)
@@ -34,7 +34,7 @@ public static class RaftHttpResults
             CommandAnswer.Refused refused => Problem(Status400BadRequest, refused.Reason),
             _ when RaftRequestException.MayApply(outcome) =>
                 Problem(Status504GatewayTimeout, $"The command may have been applied: {outcome}"),
-            _ => Problem(Status503ServiceUnavailable, $"The command was not applied: {outcome}"),
+            _ => Problem(Status503ServiceUnavailable, $"This try of the command was not applied: {outcome}"),
         };
     }
 

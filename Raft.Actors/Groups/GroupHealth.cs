@@ -70,8 +70,18 @@ internal static class GroupHealth
         };
     }
 
+    // The words of SQLite, which writes the journal.
+    private static bool SaysDiskIsFull(Exception failure) =>
+        failure.GetBaseException().Message.Contains("disk is full", StringComparison.Ordinal);
+
     private static Symptom? EndOf(RaftGroup group) => group switch
     {
+        { Stopped.Exception: { } failure } when SaysDiskIsFull(failure) =>
+            new(ProblemCode.NodeStopped, group.Settings.Node, GroupProblems.DiskIsFull)
+            {
+                Detail = failure.GetBaseException().Message,
+                Advice = "Its data is whole. Enlarge the disk or free some space, and start its process again.",
+            },
         { Stopped.Exception: { } failure } => new(ProblemCode.NodeStopped, group.Settings.Node, "The node has failed.")
         {
             Detail = failure.GetBaseException().Message,
@@ -105,6 +115,7 @@ internal static class GroupHealth
         from one in Groups
         where one.Link is { Shard: not null } or { IsDeleted: false }
         from problem in one.Facts(asShard: one.Link.Shard is not null).Problems
+            .DistinctBy(any => (any.Code, any.Member))
         select new Measurement<long>(
             1, new("group", one.Name), new("node", one.Settings.Node.Value), new("code", problem.Code.Name()),
             new("severity", problem.Severity), new("member", problem.Member?.Value ?? ""));

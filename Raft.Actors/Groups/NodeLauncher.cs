@@ -168,6 +168,9 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
                     + "state. Override EstimatedBytes", group, machine.GetType().Name);
         }
 
+        // An operator who has set a limit has accepted that size.
+        if (settings.MaxStateBytes != DefaultMaxStateBytes.Value && machine is RaftTableMachine tables)
+            tables.Engine.SupportedBytes = long.MaxValue;
         if (settings.HoldsEffects && machine is RaftMachine)
             system.Log.Warning(
                 "Group {0} runs no effects on {1}, because {2} is on. They stay pending. Unless this is "

@@ -38,8 +38,12 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>The most rows that one step of a job passes.</summary>
     public int RowsOfAChore { get; set; } = 256;
 
+    /// <summary>The size above which the node warns: the largest that we have measured.</summary>
+    public long SupportedBytes { get; set; } = 10L << 30;
+
     public MachineAbilities Abilities => new()
     {
+        SupportedBytes = SupportedBytes,
         Hashed = this,
         IsBuiltIn = true,
         ChecksSnapshots = () => true,           // an image is checked against the sum of its rows
@@ -135,6 +139,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                 {
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
+                    WhyFull = leader.WhyFull is { } full && _machine.Grows(_handlers, command) != false ? full : null,
                 };
                 (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
             }

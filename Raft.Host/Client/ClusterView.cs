@@ -38,7 +38,7 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
             return
             [
                 .. first.Where(one => !explained.Contains(one.Member)).Concat(others)
-                    .DistinctBy(one => (one.Code, one.Member)).OrderBy(one => one.Severity != "critical")
+                    .DistinctBy(one => (one.Code, one.Member ?? one.Message)).OrderBy(one => one.Severity != "critical")
                     .Select(one => HasMajority ? one with { Remedy = Remedies.WithoutRecovery(one.Remedy) } : one),
             ];
 

@@ -26,6 +26,9 @@ internal interface INodeState
     /// <summary>What the node holds of the memory of its process.</summary>
     NodeMemory Memory { get; }
 
+    /// <summary>Whether the disks have room for more data.</summary>
+    DiskRoom DiskRoom { get; }
+
     /// <summary>The time of day.</summary>
     WallClock WallClock { get; }
 

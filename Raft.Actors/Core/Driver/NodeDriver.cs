@@ -56,7 +56,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _restorer = new MachineRestorer(this, this, effects, images);
         (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
-        Memory = new NodeMemory(this, () => _snapshots.StateBytes);
+        (Memory, DiskRoom) = (new NodeMemory(this, () => _snapshots.StateBytes), new DiskRoom(this, images));
         Replay = new ReplayGuard(this, this, effects, _snapshots.Kept);
         _mark = new JournalLossDetector(this, this, effects, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);
@@ -98,6 +98,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     public (long Count, TimeSpan Time) Commands => _requests.Commands;
 
     public NodeMemory Memory { get; }
+
+    public DiskRoom DiskRoom { get; }
 
     public Machines.IStateMachine Machine { get; }
 

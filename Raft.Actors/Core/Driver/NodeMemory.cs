@@ -98,23 +98,28 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
             _peers[peer] = (shortage, node.Now);
     }
 
-    /// <summary>
-    /// A member that has recently reported this shortage, or null. Old reports expire, so that a member that is down
-    /// does not block writes.
-    /// </summary>
+    /// <summary>A member that has recently reported this shortage, or null.</summary>
     public NodeId? MemberShortOf(Shortage shortage)
     {
         if (_peers.Count == 0)
             return null;
-        var since = node.Now - (2 * (node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax));
-        foreach (var (peer, (of, at)) in _peers)
+        foreach (var peer in _peers.Keys)
         {
-            if (of.HasFlag(shortage) && at > since && node.Ledger.Configuration.IsMember(peer))
+            if (IsShortOf(peer, shortage))
                 return peer;
         }
 
         return null;
     }
+
+    /// <summary>
+    /// Whether a member has recently reported this shortage. Old reports expire, so that a member that is down does not
+    /// block writes.
+    /// </summary>
+    public bool IsShortOf(NodeId peer, Shortage shortage) =>
+        _peers.TryGetValue(peer, out var report) && report.Of.HasFlag(shortage)
+        && node.Now - report.At < 2 * (node.Settings.Consensus.IdlePause + node.Settings.Consensus.ElectionTimeoutMax)
+        && node.Ledger.Configuration.IsMember(peer);
 
     /// <summary>Reports what the node holds now.</summary>
     public void Measure()

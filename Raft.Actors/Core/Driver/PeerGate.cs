@@ -68,7 +68,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
             Classes = Replica.Levels.Classes,
             Shards = node.Settings.Shard?.Count ?? 0,
             Shortage = node.Memory.Shortage | pool.Shortage | (IsReluctant ? Shortage.Reluctant : 0)
-                | (node.Results?.Shortage ?? 0),
+                | (node.Results?.Shortage ?? 0) | node.DiskRoom.Shortage,
         };
 
     /// <summary>

@@ -49,7 +49,7 @@ internal sealed class TurnOutput(
             node.Replay.Applied(entry);
             observer.Applied(entry, answer);
             if (ticket != 0)
-                requests.Answer(ticket, answer, node.Now);
+                requests.Answer(ticket, DiskRoom.AnswerFor(answer), node.Now);
             snapshots.Applied(entry);
         }
 

@@ -38,6 +38,9 @@ internal interface ILeaderInputs
     /// <summary>The bytes that rehearsals may still add to the present batch.</summary>
     long SpareBytes { get; }
 
+    /// <summary>Why a result must not add data, or null.</summary>
+    string? WhyFull => null;
+
     /// <summary>
     /// Whether the payload may get a command that needs a level of the state machine, because all members know it.
     /// </summary>

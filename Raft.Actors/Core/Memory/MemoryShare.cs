@@ -39,6 +39,9 @@ internal enum Shortage
 
     /// <summary>Its disk has no room for the builds and fills of tables.</summary>
     Disk = 16,
+
+    /// <summary>Its disk has no room for more data.</summary>
+    DiskFull = 32,
 }
 
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>

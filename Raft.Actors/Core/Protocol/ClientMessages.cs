@@ -233,7 +233,7 @@ public abstract record CommandAnswer : ClientAnswer
 
     /// <summary>
     /// The command was refused, because it could make the state larger, and the state has reached
-    /// <c>raft.max-state-size</c>. Reads and deletes still work.
+    /// <c>raft.max-state-size</c>, or the disks are almost full. Reads and deletes still work.
     /// </summary>
     /// <param name="Reason">The size and the limit, as a sentence.</param>
     public sealed record StateFull(string Reason) : CommandAnswer;

@@ -83,8 +83,8 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
             using var backup = await Take(node!, cancel).ConfigureAwait(false);
             await InBackground(async () =>
             {
-                // The folder may be on the disk of the node's own data.
-                if (node!.Link.Tables is not null)
+                // Only the disk of the node's own data needs a reserve for its writes.
+                if (node!.Link.Tables is not null && IsBesideData(Path.GetDirectoryName(path)!))
                     DiskPlan.CheckWriting(DiskSpace.Beside(path), backup.Snapshot.Snapshot.SizeBytes, 0);
                 await (set?.Add(backup, cancel) ?? backup.WriteTo(file.Stream, null, cancel)).ConfigureAwait(false);
                 return true;
@@ -152,14 +152,16 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
     private void WarnIfBesideData()
     {
         var hasWarned = _isBesideData;
-        _isBesideData = _settings.Folder is { } path && StoredNodes.Of(group.System.Settings.Config, group.Settings)
-            ?.Files.Any(file => Disks.AreSame(file, path)) == true;
+        _isBesideData = _settings.Folder is { } path && IsBesideData(path);
         if (_isBesideData && !hasWarned)
             log.Warning(
                 "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
                 + "and can fill it. Set raft.backup.folder to another volume, and check that it is mounted", Name,
                 _settings.Folder);
     }
+
+    private bool IsBesideData(string folder) => StoredNodes.Of(group.System.Settings.Config, group.Settings)
+        ?.Files.Any(file => Disks.AreSame(file, folder)) == true;
 
     private static void Verify(Stream file)
     {

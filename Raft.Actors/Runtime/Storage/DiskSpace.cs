@@ -8,6 +8,9 @@ internal sealed class DiskSpace(string file)
 {
     private const long IntervalMs = 2000, Unknown = -1;
 
+    // Writes could take all of a small rest during the usual interval.
+    private const long LowIntervalMs = 100, LowBytes = 1 << 30;
+
     private long _bytes = Unknown;
     private long _dueAtMs;
 
@@ -19,8 +22,9 @@ internal sealed class DiskSpace(string file)
             && Interlocked.CompareExchange(ref _dueAtMs, long.MaxValue, dueAt) == dueAt)
             WorkerThreads.Background.Run(() =>
             {
-                Volatile.Write(ref _bytes, Beside(file) ?? Unknown);
-                Volatile.Write(ref _dueAtMs, Environment.TickCount64 + IntervalMs);
+                var free = Beside(file);
+                Volatile.Write(ref _bytes, free ?? Unknown);
+                Volatile.Write(ref _dueAtMs, Environment.TickCount64 + (free < LowBytes ? LowIntervalMs : IntervalMs));
             });
         return Volatile.Read(ref _bytes) is not Unknown and var bytes ? bytes : null;
     }

@@ -46,6 +46,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
             var reply = RunOnce(scope, message, entry.Cause, savepoint);
             var work = scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0);
             tables.CheckSize(reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf));
+            TableGrowth.Check(tables, savepoint, work);
             return new EntryStep(work) { CommandBytes = entry.Command, ReplyBytes = reply };
         }
         catch

@@ -32,6 +32,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <inheritdoc cref="TableEngine.RowsOfAChore"/>
     public int RowsOfAChore { get; init; }
 
+    /// <summary>Why a command must not add data, or null.</summary>
+    public string? WhyFull { get; init; }
+
     /// <summary>Whether it may read any number of rows.</summary>
     public bool IsInBackground { get; init; }
 

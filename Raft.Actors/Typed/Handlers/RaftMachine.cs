@@ -157,7 +157,10 @@ public abstract class RaftMachine : IObjectMachine
 
     /// <summary>Applies a command once, after a delay. It replaces a timer with the same name.</summary>
     /// <param name="name">The timer's name, with at most 256 characters.</param>
-    /// <param name="delay">The delay by the cluster's clock, which stands still without a leader.</param>
+    /// <param name="delay">
+    /// The delay by the cluster's clock, which stands still without a leader. With a negative one the timer fires at
+    /// once. A state machine without tables refuses exactly -1 ms, which is <see cref="Timeout.InfiniteTimeSpan"/>.
+    /// </param>
     /// <param name="command">The command.</param>
     /// <exception cref="CommandFailedException">
     /// The group has 1,000,000 timers already, or 256 MiB of timers and effects.
@@ -165,8 +168,11 @@ public abstract class RaftMachine : IObjectMachine
     protected void StartTimer(string name, TimeSpan delay, IAnyRaftCommand command)
     {
         var scope = HandlerScope.ToChange(Handlers);
-        if (delay == Timeout.InfiniteTimeSpan)
-            throw new ArgumentOutOfRangeException(nameof(delay), "A timer must end. Use CancelTimer for none");
+        // Without tables every node runs the handler, and those of earlier versions would throw here.
+        if (delay == Timeout.InfiniteTimeSpan && !Runner.Abilities.WritesResults)
+            throw new ArgumentOutOfRangeException(
+                nameof(delay),
+                "A timer must end, and -1 ms means never. Use CancelTimer for none, or StartTimerAt for a time of day");
         var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
         scope.PendingWork = scope.PendingWork.With(new PendingTimer(name, dueMs, Handlers.WriteCommand(command)));
     }

@@ -127,6 +127,70 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
+    public void Disks_that_fill_together_refuse_new_data_while_reads_and_deletions_go_on()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana", Length: 200_000));
+        users.Send(new Put(2, "bob"));
+        foreach (var node in Cluster.Nodes)
+            node.ImagesOf(_ward.Group).FreeBytes = 50_000;
+        _ward.Pass(5);
+
+        var refused = users.Get(client => client.TrySend(new Put(3, "cem")), _ward.Follower).Outcome;
+
+        Assert.Contains("the disks are almost full", Assert.IsType<CommandAnswer.StateFull>(refused).Reason);
+        Assert.Contains(_ward.Leader.Group().Problems(), one => one.Code == ProblemCode.StateFull);
+        Assert.Contains("bob", users.Read(new Show(2)));
+        users.Send(new Put(1, "ana"));
+        _ward.Pass(5);
+        Assert.Equal(3, users.Send(new Put(3, "cem")));
+    }
+
+    [Fact]
+    public void Changes_are_saved_before_they_outgrow_a_small_disk()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 10 << 20;
+
+        for (var key = 1; key <= 15; key++)
+            users.Send(new Put(key, "", Length: 200_000));
+
+        Assert.NotEqual(0, Cluster.Wait(_ward.Leader.Group().Client.Status(Ward.Limit)).SnapshotIndex);
+    }
+
+    [Theory]
+    [InlineData("", 10L << 30)]
+    [InlineData("raft.max-state-size = 20GiB", long.MaxValue)]
+    public void Tables_warn_above_the_measured_size_unless_an_operator_has_chosen_a_limit(string hocon, long warnsAbove)
+    {
+        _ = new UserTables(_ward, nodes: 1, hocon);
+
+        Assert.Equal(warnsAbove, ((TableEngine)_ward.Leader.Group().Link.Tables!).Abilities.SupportedBytes);
+    }
+
+    [Fact]
+    public void The_tables_report_a_log_that_a_view_has_kept_until_it_is_emptied()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        var (group, tables) = (_ward.Leader.Group(), (TableEngine)_ward.Leader.Group().Link.Tables!);
+        Commit(1);
+        using (tables.Disk.OpenView())
+            Commit(2);
+        Assert.NotEqual(0, tables.Abilities.PinnedLogBytes!());
+
+        tables.Abilities.EmptyLog!();
+
+        Assert.Equal(0, tables.Abilities.PinnedLogBytes!());
+
+        void Commit(int key)
+        {
+            users.Send(new Put(key, $"{key}"));
+            Cluster.Wait(group.Client.TakeSnapshot(Ward.Limit));
+            _ward.Pass(1);
+        }
+    }
+
+    [Fact]
     public void A_backup_takes_no_snapshot_that_would_fill_the_disk()
     {
         var users = new UserTables(_ward, nodes: 1);

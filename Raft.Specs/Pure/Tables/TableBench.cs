@@ -45,7 +45,7 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Recovers(Func<IAnyRaftCommand?> handler) => OnFailed((IAnyRaftCommand _, RaftFailure _) => handler());
 
-    public void Later(IAnyRaftCommand command, int seconds = 0) =>
+    public void Later(IAnyRaftCommand command, double seconds = 0) =>
         StartTimer("later", TimeSpan.FromSeconds(seconds), command);
 
     public void Emits(IRaftEffect effect) => Emit(effect);
@@ -83,6 +83,8 @@ public abstract class TableBench : ILeaderInputs
     private readonly Queue<(CommandContext Context, ReadOnlyMemory<byte> Payload)> _uncommitted = new();
 
     public int MaxCommandBytes { get; set; } = 1 << 20;
+
+    public string? WhyFull { get; set; }
 
     bool ILeaderInputs.Records => true;
 

@@ -37,6 +37,16 @@ public sealed class TableSpecs : TableBench
             Read(() => (_items.Seek().Single().Value, _items.Count, _names.Count, Pending.IsEmpty)));
     }
 
+    [Theory]
+    [InlineData(-0.001)]
+    [InlineData(-1)]
+    public void A_timer_with_a_negative_delay_is_due_at_once(double seconds)
+    {
+        Do(() => Machine.Later(new OpenTables.Act(), seconds));
+
+        Assert.Equal(ClockMs, Pending.Timers.Single().DueMs);
+    }
+
     [Fact]
     public void Timers_effects_and_unhandled_failures_are_in_the_image()
     {

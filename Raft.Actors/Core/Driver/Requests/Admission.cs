@@ -50,7 +50,7 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             snapshots.Take();
             return Wait(
                 $"{waiting} bytes of changes wait for the disk of {node.Settings.Node}, which is the limit that "
-                + "raft.snapshot.every-size and raft.memory set");
+                + "raft.snapshot.every-size, raft.memory and its free space set");
         }
 
         return Delay(0);
@@ -101,7 +101,8 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         : snapshots.HasFailed && Memory.IsLogFull
             ? $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
                 + "output of that node names the cause"
-        : null;
+        : node.Abilities.WritesResults ? null       // for those the result decides
+        : node.DiskRoom.WhyFull;
 
     private string? WhyNoLeases(long bytes) =>
         Memory.MemberShortOf(Shortage.Leases) is { } member ? Lacks(member, "leases")
@@ -153,8 +154,9 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
                 ? $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot "
                     + "refuse growth, because the state machine reports no size. Give all nodes more memory, and "
                     + "override MayGrow and EstimatedBytes (StateBytes in an IStateMachine)"
-                : $"The state has {node.Applier.StateBytes >> 20} MiB, and {supported >> 20} MiB are supported. A node "
-                    + "needs ever longer to start. Delete data, or set raft.max-state-size to the size that you accept",
+                : $"The state has {node.Applier.StateBytes >> 20} MiB, and {supported >> 20} MiB are supported. "
+                    + "Backups, repairs and new members take ever longer. Delete data, or set raft.max-state-size to "
+                    + "the size that you accept",
             null);
     }
 }

@@ -27,6 +27,8 @@ internal sealed class BatchRehearsal(
 
     int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
 
+    string? ILeaderInputs.WhyFull => node.DiskRoom.WhyFull;
+
     /// <summary>Returns what the log gets for a batch: see <see cref="Consensus.Replica.Rehearse"/>.</summary>
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
     public (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) Run(IReadOnlyList<LogEntry> batch)

@@ -2,12 +2,16 @@ namespace Raft.Actors.Driver;
 
 /// <summary>
 /// The disk space of a node with tables, by the size of their state. The checklist, the problem <c>disk-low</c> and
-/// placement share it. Other kinds of group have been released without these rules, and are never refused by them.
+/// placement share it. Other kinds of group have been released without these rules, so only the last reserve,
+/// <see cref="FreeForGrowth"/>, applies to them.
 /// </summary>
 internal static class DiskPlan
 {
     /// <summary>A node's disk should have this many times its state.</summary>
     public const int Factor = Measured + Spare;
+
+    /// <summary>The largest <see cref="FreeForGrowth"/>.</summary>
+    public const long MostForGrowth = 1 << 30;
 
     /// <summary>
     /// The most that <c>./raft measure large-tables</c> shows, rounded up: the state's file, the archive, a whole
@@ -32,6 +36,17 @@ internal static class DiskPlan
     /// <summary>The free space below which builds and fills pause. They go on until the next measurement.</summary>
     public static long FreeForWork(long stateBytes, long changedBytes) =>
         Reserve(stateBytes) + ForChanges(changedBytes) + (8 * LeastReserve);
+
+    /// <summary>
+    /// The free space below which a state must not grow, because deletions need the rest. It has no minimum, so that a
+    /// small state goes on working on a small volume.
+    /// </summary>
+    public static long FreeForGrowth(long stateBytes) =>
+        Math.Max(Math.Min(stateBytes / 2, 4 * LeastReserve), Math.Min(stateBytes / 16, MostForGrowth));
+
+    /// <summary>Whether the changes in memory must be saved now, because more of them would take that space.</summary>
+    public static bool ChangesFillDisk(long? freeBytes, long stateBytes, long changedBytes) =>
+        changedBytes > LeastChanges && freeBytes < FreeForGrowth(stateBytes) + ForChanges(changedBytes);
 
     /// <summary>Whether only the changes in memory hold up that work, so that a snapshot may let it go on.</summary>
     public static bool WorkAwaitsSnapshot(long? freeBytes, long stateBytes, long changedBytes) =>

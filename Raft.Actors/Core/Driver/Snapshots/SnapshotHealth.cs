@@ -23,6 +23,16 @@ internal sealed class SnapshotHealth(
         && pace.Allows(node.Applier.AppliedIndex, kept.Latest);
 
     /// <summary>
+    /// The changes that must be saved before further ones, or 0: see <see cref="DiskPlan.ChangesFillDisk"/>. Nothing
+    /// waits for a snapshot that fails.
+    /// </summary>
+    public long ChangesAheadOfTheDisk =>
+        node.HasState && node.Applier.UncommittedBytes is > 0 and var changed && (Failure ?? changes.Failure) is null
+        && DiskPlan.ChangesFillDisk(images.FreeBytes, node.Applier.StateBytes, changed)
+            ? changed
+            : 0;
+
+    /// <summary>
     /// An estimate of the room for the next image. Changes are written twice: into the image, and into the state's
     /// files. A whole image takes the place of the older one, and may have grown by the commands since the latest.
     /// </summary>
@@ -53,6 +63,11 @@ internal sealed class SnapshotHealth(
                     + "Otherwise free space on the disk, or repair it. Then try again, with this node among --nodes:",
                 LeadsToCommand = true,
             };
+        if (node.DiskRoom.WhyFull is not null)
+            yield return new(ProblemCode.StateFull, null, "The disks are almost full, so data cannot be added.")
+            {
+                Advice = "Reads and deletions go on. Delete data, or enlarge the disks of the members with disk-low.",
+            };
         if (images.FreeBytes is not { } free)
             yield break;
         var needed = ReserveBytes + (isIdle && node.HasState ? NextImageBytes : 0);
@@ -66,5 +81,8 @@ internal sealed class SnapshotHealth(
             yield return new(ProblemCode.DiskLow, self, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Its disk has {free >> 20} MiB free, and a backup or a new member may need {planned >> 20} MiB."));
+        else if (node.DiskRoom.Shortage != 0)
+            yield return new(ProblemCode.DiskLow, self, string.Create(
+                CultureInfo.InvariantCulture, $"Its disk has {free >> 20} MiB free, too little for more data."));
     }
 }

@@ -76,7 +76,7 @@ internal sealed class SnapshotManager
     /// </summary>
     public long BytesAheadOfTheDisk => _restorer.IsBusy ? 0
         : _stage != SnapshotStage.Idle && _node.Memory.IsLogFull ? _pace.HeldBytes
-        : _pace.BytesAheadOfTheDisk(_changes.IsBusy);
+        : Math.Max(_pace.BytesAheadOfTheDisk(_changes.IsBusy), _health.ChangesAheadOfTheDisk);
 
     /// <summary>See <see cref="SnapshotPace.IsDueSoon"/>.</summary>
     public bool IsDueSoon => _pace.IsDueSoon;

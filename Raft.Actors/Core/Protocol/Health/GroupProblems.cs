@@ -11,6 +11,9 @@ namespace Raft.Actors.Protocol;
 /// </param>
 internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
 {
+    /// <summary>The symptom of a stopped node that needs only space, and no recovery.</summary>
+    public const string DiskIsFull = "The node has failed, because its disk is full.";
+
     // Longer than the pause of an idle leader's heartbeats.
     private const long SilentMs = 5000;
 
@@ -36,8 +39,8 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     public IReadOnlyList<GroupProblem> Of(IReadOnlyList<NodeStatus> answers)
     {
         var voters = JudgesAmong(answers).MaxBy(one => one.LastIndex)!.Configuration.Voters;
-        var able = answers.Where(
-            one => one.LastIndex > 0 && one.Symptoms.All(symptom => symptom.Code != ProblemCode.VoteWithheld));
+        var able = answers.Where(one => one.Symptoms.Any(symptom => symptom.Sentence == DiskIsFull)
+            || (one.LastIndex > 0 && one.Symptoms.All(symptom => symptom.Code != ProblemCode.VoteWithheld)));
         var hasMajority = 2 * voters.Intersect(able.Select(one => one.Node)).Count > voters.Count;
         return Collect(answers).ConvertAll(
             problem => hasMajority ? problem with { Remedy = Remedies.WithoutRecovery(problem.Remedy) } : problem);
@@ -116,9 +119,13 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
 
     private static List<GroupProblem> Sorted(IEnumerable<GroupProblem> problems) =>
     [
-        .. problems.DistinctBy(problem => (problem.Code, problem.Member))
+        .. problems.DistinctBy(problem => (problem.Code, problem.Member, SubjectOf(problem)))
             .OrderBy(problem => !problem.Code.IsCritical()).ThenBy(problem => problem.Code),
     ];
+
+    /// <summary>Each index and each fill is a problem of its own, which only its sentence names.</summary>
+    private static string? SubjectOf(GroupProblem problem) =>
+        problem.Code is ProblemCode.IndexFailed or ProblemCode.FillFailing ? problem.Symptom.Sentence : null;
 
     private Remedies RemediesFor(ClusterConfiguration members) => new(Group, members) { PlacedSet = PlacedSet };
 

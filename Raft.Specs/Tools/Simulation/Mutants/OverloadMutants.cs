@@ -1,6 +1,8 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Specs.Pure.Core.Driver;
 using Raft.Specs.Pure.Core.Driver.Reads;
+using Raft.Specs.Pure.Tables;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -9,6 +11,7 @@ namespace Raft.Specs.Tools.Simulation.Mutants;
 internal static class OverloadMutants
 {
     private const string Reads = nameof(ReadBudgetSpecs), Effects = nameof(EffectPlacesSpecs);
+    private const string Disks = nameof(DiskRoomSpecs);
 
     public static readonly IReadOnlyList<Mutant> All =
     [
@@ -27,5 +30,12 @@ internal static class OverloadMutants
         new("overload: reports keep SQLite's log by taking turns", nameof(PinnedLog),
             "_slowKinds.UnionWith(slow);", "_slowKinds.Clear(); _slowKinds.UnionWith(slow);") { Spec = Reads },
         new("overload: retries take all places", nameof(EffectLane), "places / 2", "places") { Spec = Effects },
+        new("overload: one full disk stops the writes of all", nameof(DiskRoom),
+            "2 * voters.Except(full).Except(silent).Count > voters.Count", "silent.Count() > voters.Count")
+        { Spec = Disks },
+        new("overload: a voter that is down counts as one with room", nameof(DiskRoom), "== false)", "== null)")
+        { Spec = Disks },
+        new("overload: full disks refuse deletions too", nameof(TableGrowth), "growth > 0", "growth != 0")
+        { Spec = nameof(TableGrowthSpecs) },
     ];
 }
