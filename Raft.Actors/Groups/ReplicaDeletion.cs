@@ -32,7 +32,7 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         var guard = JournalGuard.Of(system.Settings.Config, settings);
         guard?.BeforeCreation();
         // Only a warning, because a replica whose journal is lost for good must remain deletable.
-        var isOutOfReach = guard?.IsOutOfReach(_owner) == true;
+        var isOutOfReach = guard?.WhyNotOwn(_owner) is not null;
         if (isOutOfReach)
             system.Log.Warning(
                 "The journal of group {0} is not in its place, so its deletion uses a second one. If a disk is not "

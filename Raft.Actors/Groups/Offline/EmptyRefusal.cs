@@ -17,9 +17,10 @@ internal sealed class EmptyRefusal(
         OfflineNode node, ActorSystem system, string group, NodeSettings settings)
     {
         var id = RaftNode.NameOnDisk(group, settings.Node);
-        if (JournalGuard.Of(system.Settings.Config, settings) is not { } guard || guard.WhyNotOwn(id) is null)
+        if (JournalGuard.Of(system.Settings.Config, settings) is not { } guard
+            || guard.FactsOf(id) is not { IsForeign: true, Verdict: var verdict })
             return null;
-        var report = guard.HasLeft(id) ? null : await node.Read(_ => { }).ConfigureAwait(false);
+        var report = verdict == JournalVerdict.Outdated ? null : await node.Read(_ => { }).ConfigureAwait(false);
         var isForeign = report is null or { HasForeignEvents: true };
         if (report?.Ledger.Log.LastIndex > 0 || (!isForeign && report!.Damage is not null))
             return null;

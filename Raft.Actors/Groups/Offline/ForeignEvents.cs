@@ -22,7 +22,7 @@ internal sealed record ForeignEvents(LedgerSnapshot? Snapshot, JournalReport Rep
     public static async Task<ForeignEvents?> Find(ActorSystem system, string group, NodeSettings settings)
     {
         var id = RaftNode.NameOnDisk(group, settings.Node);
-        if (JournalGuard.Of(system.Settings.Config, settings)?.WhyNotOwn(id) is null)
+        if (JournalGuard.Of(system.Settings.Config, settings)?.FactsOf(id)?.IsForeign != true)
             return null;
         var records = new PluginRecords(system, settings, id);
         try

@@ -189,7 +189,9 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         JournalPlace place;
         try
         {
-            place = stored?.Guard?.PlaceOf(Journal, PersistenceId, _driver.Ledger, LastSequenceNr) ?? default;
+            place = stored?.Guard?.Admit(
+                Journal, PersistenceId, _driver.Ledger, LastSequenceNr,
+                doubt => Context.GetLogger().Warning("{0}", doubt)) ?? default;
         }
         catch (ConfigurationException refusal)
         {
@@ -197,9 +199,6 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             return;
         }
 
-        if (LastSequenceNr > 0 && stored?.Guard?.WhyUnknown(PersistenceId) is { } doubt)
-            Context.GetLogger().Warning("{0}", doubt);
-        stored?.Guard?.Claim(Journal, PersistenceId);
         var opened = DataOpened.Of(
             _setup.Group, Me, stored?.Folder ?? $"the plug-in {JournalPluginId}", _driver.Ledger);
         Context.GetLogger().Info("{0}", opened);

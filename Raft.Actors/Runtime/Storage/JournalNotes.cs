@@ -17,10 +17,12 @@ internal sealed class JournalNotes(string snapshots)
     /// <summary>Whether the nodes of these snapshots keep notes.</summary>
     public bool AreKept => Directory.Exists(Folder);
 
-    /// <summary>The nodes that have a note.</summary>
-    public List<string> Ids => AreKept
-        ? [.. new DirectoryInfo(Folder).GetFiles().Select(file => file.Name).Where(name => name != LastGeneration)]
-        : [];
+    /// <summary>The nodes that have a note. The folder is listed only when a caller enumerates them.</summary>
+    public IEnumerable<string> Ids()
+    {
+        foreach (var path in AreKept ? Directory.GetFiles(Folder).Except([FileOf(LastGeneration)]) : [])
+            yield return Path.GetFileName(path);
+    }
 
     /// <summary>Makes all nodes of these snapshots keep notes.</summary>
     public void Keep()

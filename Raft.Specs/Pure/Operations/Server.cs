@@ -7,7 +7,7 @@ namespace Raft.Specs.Pure.Operations;
 
 /// <summary>
 /// A machine of the operator, with its node and its configuration file. It checks each state that the node gets: only
-/// <see cref="Wipe"/> may take a write from its disk.
+/// <see cref="Forget"/> may take a write from its disk.
 /// </summary>
 internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, WriteTree writes) : TurnObserver
 {
@@ -58,6 +58,12 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     /// <summary>Whether its node has been ready after any turn.</summary>
     public bool HasBeenReady { get; set; }
 
+    /// <summary>Gets the start of the node, and runs it unless the node refuses its files.</summary>
+    public Action<Action> StartsNode { get; set; } = start => start();
+
+    /// <summary>Called before the disk is replaced, or null.</summary>
+    public Action? BeforeWipe { get; set; }
+
     public bool IsRunning => node.Role is not null;
 
     /// <summary>The ledger of its last start.</summary>
@@ -76,7 +82,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
             return;
         if (node.IsOld && node.Disk.IsEmpty)
             node.Disk.Write([new NodeBootstrapped("simulated", Id, cluster.Random.NextInt64(1, long.MaxValue), File)]);
-        node.Start(File);
+        StartsNode(() => node.Start(File));
     }
 
     public void Stop()
@@ -88,9 +94,13 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     public void Wipe()
     {
         Stop();
+        BeforeWipe?.Invoke();
         node.ReplaceDisk();
-        (Reached, IsWrong, IsOutvoted) = (writes.Root, false, false);
+        Forget();
     }
+
+    /// <summary>An operator has given up what the disk had.</summary>
+    public void Forget() => (Reached, IsWrong, IsOutvoted) = (writes.Root, false, false);
 
     /// <summary>Changes the state behind the log's back.</summary>
     public void Corrupt()

@@ -74,7 +74,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "or raise the limit on all hosts, and restart one at a time.", null),
         ProblemCode.VoteWithheld => (
             "Start those hosts, or check the network. If they are gone for good and the shard has no leader, recover "
-            + $"it on the host whose log reaches furthest: stop that host, and run raft recover --group {Group}.", null),
+            + $"it on the host whose log reaches furthest: stop that host, and run raft recover --group {Group}.",
+            null),
         ProblemCode.AwaitsVoters => ("Placement adds them, or says what it waits for.", null),
         _ => null,
     };

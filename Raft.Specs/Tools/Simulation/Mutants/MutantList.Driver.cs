@@ -4,12 +4,15 @@ using Raft.Actors.Offline;
 using Raft.Specs.Pure.Core.Consensus;
 using Raft.Specs.Pure.Core.Driver;
 using Raft.Specs.Pure.Core.Recovery;
+using Raft.Specs.Pure.Operations.Mounts;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Mutants of the driver: the order of a turn, snapshots, clients and their calls.</summary>
 internal static partial class MutantList
 {
+    private const string Mounts = nameof(MountSpecs), Verdicts = nameof(JournalVerdictSpecs);
+
     private static readonly IReadOnlyList<Mutant> OfTheDriver =
     [
         // ---- the order of a turn ----
@@ -202,20 +205,28 @@ internal static partial class MutantList
         new("stays silent if its journal has lost all its entries", nameof(Founding),
             "&& replica.Lost.ReliesOnMark", "&& replica.Lost.LacksState")
         { IsForSpecs = true, Spec = nameof(LostEntriesSpecs) },
-        new("takes an outdated copy of its journal", nameof(JournalEvidence),
-            "=> !IsCurrent(Noted) || IsShort",
-            "=> IsShort") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
-        new("takes a refused journal once its folder is empty", nameof(JournalEvidence),
-            "HasOutlivedFolder && WasRefused",
-            "HasOutlivedFolder && Highest < 0") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
-        new("returns from an old journal after its deletion", nameof(JournalEvidence),
-            "WasRefused || !IsCurrent(Noted)", "WasRefused") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
+        new("takes an outdated copy of its journal", nameof(JournalFacts),
+            "Highest > 0 : Noted.IsCurrent(Found)", "Highest > 0 : true") { IsForSpecs = true, Spec = Mounts },
+        new("takes a short copy of its journal", nameof(JournalFacts),
+            "_ when Highest >= LastEvent &&", "_ when Highest >= 0 &&") { IsForSpecs = true, Spec = Verdicts },
+        new("takes a refused journal once its folder is empty", nameof(JournalFacts),
+            "=> WasRefused ?", "=> Highest < 0 ?") { IsForSpecs = true, Spec = Mounts },
+        new("takes an old journal after its deletion", nameof(JournalFacts),
+            "Noted.IsCurrent(Found) && !WasRefused", "!WasRefused") { IsForSpecs = true, Spec = Verdicts },
+        new("takes a copy of its journal for the file itself", nameof(JournalStamp),
+            "&& found.Birth == Birth", "") { IsForSpecs = true, Spec = Verdicts },
+        new("takes a journal that another group's claim has made current", nameof(JournalClaim),
+            "?.Outdates(found) == true", "is null") { IsForSpecs = true, Spec = Mounts },
+        new("takes a journal whose generation a former folder has counted", nameof(JournalClaim),
+            "noteOf(id)?.Identity != found.Identity ||", "") { IsForSpecs = true, Spec = Mounts },
+        new("takes any long journal after another group's claim", nameof(JournalClaim),
+            "users.Union([id])", "users.Take(0).Union([id])") { IsForSpecs = true, Spec = Mounts },
         new("continues its snapshot with a former replica's events", nameof(EventOrigin),
             "disk.Incarnation != _incarnation",
             "disk.Incarnation == _incarnation") { IsForSpecs = true, Spec = nameof(EventOriginSpecs) },
-        new("takes a short journal in its folder for its own", nameof(JournalEvidence),
+        new("takes a short journal in its folder for its own", nameof(JournalFacts),
             "mark.JournalInside != journal",
-            "mark.JournalInside == journal") { IsForSpecs = true, Spec = nameof(JournalEvidenceSpecs) },
+            "mark.JournalInside == journal") { IsForSpecs = true, Spec = Verdicts },
         new("stands for election without what its disk lost", nameof(Replica),
             "!IsStopping && !Installing && !LacksEntries", "!Installing"),
 
