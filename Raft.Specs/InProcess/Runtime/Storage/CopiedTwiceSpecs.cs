@@ -9,7 +9,6 @@ using Raft.Specs.InProcess.Runtime.Node;
 using Raft.Specs.InProcess.Tables;
 using Raft.Specs.Processes;
 using Raft.Specs.Pure.Persistence;
-using Raft.Specs.Tools.Fixtures;
 using Shop.Counting;
 
 namespace Raft.Specs.InProcess.Runtime.Storage;
