@@ -10,6 +10,12 @@ internal sealed record ExportedColumn(int Number, string Name, SqlForm Form)
 {
     /// <summary>The shards whose catalogs have it.</summary>
     public HashSet<int> Shards { get; } = [];
+
+    /// <summary>The name that it would have if that were not taken.</summary>
+    public required string Wanted { get; init; }
+
+    /// <summary>Whether it has a number with more digits than SQLite keeps.</summary>
+    public bool IsRounded { get; set; }
 }
 
 /// <summary>
@@ -44,6 +50,12 @@ internal sealed class ExportedTable(ExportDatabase database, string name)
     public IEnumerable<ExportedColumn> PartialColumns =>
         _columns.Values.Where(column => column.Shards.Count < _columns.GetAt(0).Value.Shards.Count);
 
+    /// <summary>What a reader of the columns would not expect.</summary>
+    public IEnumerable<string> Warnings => _columns.Where(one => one.Value.Name != one.Value.Wanted)
+        .Select(one => $"{name}.{one.Value.Wanted} is taken, so {one.Key.Path} ({one.Key.Type}) is in {one.Value.Name}")
+        .Concat(_columns.Values.Where(column => column.IsRounded).Select(
+            column => $"{name}.{column.Name} has rounded numbers. All digits are in _json, or for a key in _key_json"));
+
     /// <summary>Keeps a name for a column that is added later.</summary>
     public void Reserve(string column) => _names.Take(column);
 
@@ -52,7 +64,10 @@ internal sealed class ExportedTable(ExportDatabase database, string name)
     {
         var key = (path, shape.ToString().TrimEnd('?'));
         if (!_columns.TryGetValue(key, out var column))
-            _columns[key] = column = new(Width + 1, isReserved ? wanted : _names.Take(wanted), SqlValues.FormOf(shape));
+            _columns[key] = column = new(Width + 1, isReserved ? wanted : _names.Take(wanted), SqlValues.FormOf(shape))
+            {
+                Wanted = wanted,
+            };
         column.Shards.Add(shard);
         return column;
     }

@@ -100,10 +100,12 @@ internal sealed class RowInserter : IDisposable
 
         var start = (int)reader.TokenStartIndex;
         reader.Skip();
-        if (field.Column is { } column)
-            _database.Check(reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray
-                ? raw.sqlite3_bind_text(_insert, column.Number, json[start..(int)reader.BytesConsumed])
-                : SqlValues.Bind(_insert, column.Number, column.Form, ref reader));
+        if (field.Column is not { } column)
+            return;
+        column.IsRounded |= column.Form == SqlForm.Numeric && SqlValues.IsRounded(reader.ValueSpan);
+        _database.Check(reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray
+            ? raw.sqlite3_bind_text(_insert, column.Number, json[start..(int)reader.BytesConsumed])
+            : SqlValues.Bind(_insert, column.Number, column.Form, ref reader));
     }
 
     private void BindRecord(Field record, ref Utf8JsonReader reader, ReadOnlySpan<byte> json)

@@ -101,6 +101,8 @@ internal sealed class TableExport : IDisposable
 
             foreach (var column in table.PartialColumns)
                 _report($"only some shards know {table.Name}.{column.Name}, so it is NULL in the rows of the others");
+            foreach (var warning in table.Warnings)
+                _report(warning);
             if (table.IsTooWide)
                 _report($"{table.Name} has more than {ExportedTable.MaxColumns} values. The others are only in _json");
         }

@@ -71,6 +71,18 @@ public sealed class ExportSpecs : TableBench, IDisposable
     }
 
     [Fact]
+    public async Task The_command_names_the_columns_that_are_rounded_or_renamed()
+    {
+        Load(Deploy<Large>(), 1, _ => new(ulong.MaxValue, long.MaxValue, 1234567890123.45000m, 1));
+
+        var warnings = (await Export()).Error.Split('\n').Where(line => line.Contains("items.")).ToList();
+
+        Assert.Equal(2, warnings.Count);
+        Assert.Contains("items._json is taken, so row/_json (Int32) is in _json_2", warnings[0]);
+        Assert.Contains("items.Huge has rounded numbers", warnings[1]);
+    }
+
+    [Fact]
     public async Task Records_and_subclasses_become_columns_and_each_index_is_used()
     {
         RaftTable<(string, int), Parcel> table = null!;
@@ -209,6 +221,8 @@ public sealed class ExportSpecs : TableBench, IDisposable
         TimeOnly Clock, TimeSpan Span,
         [property: JsonNumberHandling(JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString)]
         long Quoted);
+
+    private sealed record Large(ulong Huge, ulong Exact, decimal Money, [property: JsonPropertyName("_json")] int Json);
 
     private sealed record Odd(
         [RaftIndex][property: JsonPropertyName("x\"); --")] string Text, [property: JsonPropertyName("a")] int Small,
