@@ -44,6 +44,28 @@ public sealed class TableFileSpecs : TableBench, IDisposable
     }
 
     [Fact]
+    public void A_file_shrinks_in_steps_because_a_full_disk_has_no_room_for_all_pages_that_move()
+    {
+        for (var key = 0; key < 64; key++)
+            Do(() => _items.Set(key, new string('x', 200_000)));
+        Snapshot().Commit();
+        var (size, checkpoints) = (new FileInfo(FilePath).Length, Generation());
+
+        Do(() => Enumerable.Range(0, 48).ToList().ForEach(key => _items.Remove(key)));
+        Snapshot().Commit();
+
+        Assert.InRange(new FileInfo(FilePath).Length, 0, size / 3);
+        Assert.InRange(Generation() - checkpoints, 8, 16);
+        Assert.Equal(200_000, Read(() => _items[63].Length));
+
+        long Generation()
+        {
+            using var view = Engine.Disk.Rows.File!.OpenView();
+            return Raft.Actors.Storage.State.WriteStamp.Read(view.Database).Generation;
+        }
+    }
+
+    [Fact]
     public void An_abandoned_enumerator_hides_no_later_commit()
     {
         Do(() => _items.Seek().GetEnumerator().MoveNext());

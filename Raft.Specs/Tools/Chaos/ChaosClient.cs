@@ -162,6 +162,8 @@ internal sealed class ChaosClient(string name, ChaosClientState desk, IReadOnlyL
                 var isCertain = operation is KeyValueOperation.Get
                     || Parse(body, bodies.ProblemBody).Outcome == "notCommitted";
                 return (operation, isCertain ? Outcome.Fail : Outcome.Unknown);
+            case (_, HttpStatusCode.InsufficientStorage):       // one disk is full, and another voter is cut off
+                return (operation, Outcome.Fail);
             default:
                 desk.Surprises.Enqueue($"{operation} was answered {(int)status}: {Encoding.UTF8.GetString(body)}");
                 return (operation, operation is KeyValueOperation.Get ? Outcome.Fail : Outcome.Unknown);

@@ -33,7 +33,7 @@ internal sealed class StateFile : IDisposable
         "CREATE TABLE IF NOT EXISTS state (id INTEGER PRIMARY KEY, head BLOB NOT NULL, checksum INTEGER NOT NULL);";
 
     private const long WriterCacheBytes = 16 << 20;
-    private const long LeastUnusedPages = 512;
+    private const long LeastUnusedPages = 512, LeastStepPages = 128, MostSteps = 64;
 
     private readonly string _path;
     private WriteStamp _stamp;                  // of the last transaction
@@ -134,15 +134,23 @@ internal sealed class StateFile : IDisposable
         }
 
         Position = position;
+        Checkpoint();
         if (IsMostlyUnused())
             Shrink();
-        else
-            Checkpoint();
         Writer.Run("PRAGMA shrink_memory");     // the caches of many idle groups would add up
     }
 
-    /// <summary>Returns all unused space to the file system.</summary>
-    public void Shrink() => Change(() => Writer.Run("PRAGMA incremental_vacuum"));
+    /// <summary>
+    /// Returns all unused space to the file system. The pages that move pass through the log, so this goes in steps: a
+    /// disk that is almost full has no room for all of them. Steps are in vain while a view keeps the log.
+    /// </summary>
+    public void Shrink()
+    {
+        var step = Math.Max(LeastStepPages, Writer.Number("PRAGMA page_count") / MostSteps);
+        for (var left = Writer.Number("PRAGMA freelist_count"); left > step && PinnedLogBytes == 0; left -= step)
+            Change(() => Writer.Run(FormattableString.Invariant($"PRAGMA incremental_vacuum({step})")));
+        Change(() => Writer.Run("PRAGMA incremental_vacuum"));
+    }
 
     /// <summary>Empties SQLite's log if a view has kept the last commit from doing so.</summary>
     public void EmptyLog()
@@ -228,10 +236,13 @@ internal sealed class StateFile : IDisposable
             write();
             Writer.Run("COMMIT");
         }
-        catch
+        catch (Exception failure)
         {
             if (Writer.IsInTransaction)
                 Writer.Run("ROLLBACK");
+            // If the log has filled the disk, the journal needs that room back.
+            if (failure is IOException && !Writer.Checksums.NeedLog)
+                Writer.Checkpoint();
             throw;
         }
     }
