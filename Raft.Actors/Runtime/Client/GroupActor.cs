@@ -27,7 +27,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     private readonly GroupSubscribers? _subscribers;
     private readonly bool _checksSenders = true;
     private TypedRequests? _requests;
-    private int _pending;
+    private int _commands, _queries;            // each have their own limit
 
     public GroupActor(TypedRequests requests, TimeSpan timeout, bool checksSenders) =>
         (_requests, _timeout, _checksSenders) = (requests, timeout, checksSenders);
@@ -123,18 +123,20 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
             && AkkaFormat.Of(Context.System).DoubtfulMemberOf(TypedRequests.ContentOf(request)) is { } member)
             Refuse($"{member} is zero, as it is from a sender with an older version, because Akka's JSON knows no "
                 + "defaults. Send this message with TypedClient.ProxyProps");
-        else if (_pending >= MaxPending)
+        else if (PendingLike(request) >= MaxPending)
             Reply(Sender, _requests.NotSent(request, $"{MaxPending} requests are waiting already", isBusy: true));
         else
         {
             if (!_bySender.TryGetValue(Sender, out var queue))
                 _bySender[Sender] = queue = new();
-            _pending++;
+            PendingLike(request)++;
             queue.Enqueue(new Pending(request, _time.GetTimestamp()));
             if (queue.Count == 1)
                 Begin(Sender, queue.Peek());
         }
     }
+
+    private ref int PendingLike(object request) => ref request is TypedQuery ? ref _queries : ref _commands;
 
     private void Begin(IActorRef sender, Pending next)
     {
@@ -152,8 +154,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     {
         if (!_bySender.TryGetValue(done.Sender, out var queue))
             return;                             // from before a restart of this actor
-        queue.Dequeue();
-        _pending--;
+        PendingLike(queue.Dequeue().Request)--;
         Reply(done.Sender, done.Response);
         if (queue.TryPeek(out var next))
             Begin(done.Sender, next);

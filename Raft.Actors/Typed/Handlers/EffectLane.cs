@@ -34,7 +34,7 @@ internal sealed class EffectLane(int places)
     public void Ended(EffectAttempt attempt) =>
         (_running, _retrying) = (_running - 1, _retrying - (attempt.Number > 1 ? 1 : 0));
 
-    /// <summary>Makes an effect due, and the first of its queue. It does nothing if that effect does not wait.</summary>
+    /// <summary>Makes an effect due, and the first of its queue, if it waits here.</summary>
     public void MoveToFront(EffectId id)
     {
         foreach (var queue in (Attempts[])[_first, _retries])

@@ -94,6 +94,11 @@ internal static class Measurements
             var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);
             return line => Judge(say => LargeTables.Run((long)size(line) << 20, say));
         }),
+        With("query-burst", "Send ten times more queries than three nodes can answer.", verb =>
+        {
+            var seconds = verb.Number("--seconds", "N", "How long the queries arrive", 1, 600, usual: 60);
+            return line => Judge(say => QueryBurst.Run((int)seconds(line), say));
+        }),
         Plain("chart", "Draw the results on the benchmarks page.", BenchmarkChart.Run),
         Plain("growth", "Write to larger clusters, and write larger values.", ShowGrowth),
         With("rates", "Write and read 100,000 keys, beside the last release.", verb =>

@@ -13,7 +13,7 @@ namespace Raft.Actors.Driver;
 internal sealed partial class ClientCalls(
     ClientCallSettings settings, IClientEffects effects, IncomingAnswers? parts = null)
 {
-    /// <summary>The most open requests. Above this limit the answer is Busy.</summary>
+    /// <summary>The most open reads, and the most other requests. Above this limit the answer is Busy.</summary>
     public const int MaxCalls = 16_384;
 
     // How long a call waits beyond its timeout. A node refuses the request at the timeout, and waiting for that refusal
@@ -31,7 +31,7 @@ internal sealed partial class ClientCalls(
     private readonly List<PendingCall> _dueNow = [];
     private readonly SessionNumbers _session = new(settings.SequenceBase);
     private TimeSpan _wakeAt = Never;
-    private int _nodes = settings.Nodes;
+    private int _nodes = settings.Nodes, _reads;
 
     // Counts the leaders that the local node has had, so that a call is resent once for each new leader. A call that is
     // sent while there is none counts for the next one, because the node holds it until then.
@@ -67,7 +67,7 @@ internal sealed partial class ClientCalls(
     public long Submit(
         IClientRequest request, IWaiter waiter, TimeSpan timeout, TimeSpan now, string? traceParent = null)
     {
-        if (_calls.Count >= MaxCalls)
+        if ((request is ClientRead ? _reads : _calls.Count - _reads) >= MaxCalls)
         {
             waiter.Complete(PendingCall.Busy(request, $"this process has {MaxCalls} open requests"));
             return 0;
@@ -371,6 +371,7 @@ internal sealed partial class ClientCalls(
     private PendingCall Add(PendingCall call)
     {
         _calls.Add(call.Number, call);
+        _reads += call.Request is ClientRead ? 1 : 0;
         _inOrder.AddLast(call.Place);
         return call;
     }
@@ -383,7 +384,7 @@ internal sealed partial class ClientCalls(
 
     private void Remove(PendingCall call)
     {
-        _calls.Remove(call.Number);
+        _reads -= _calls.Remove(call.Number) && call.Request is ClientRead ? 1 : 0;
         _inOrder.Remove(call.Place);
         DueCalls.Remove(call);
         parts?.Cancel(call.Number);

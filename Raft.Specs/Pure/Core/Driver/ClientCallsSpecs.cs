@@ -321,16 +321,16 @@ public sealed class ClientCallsSpecs
     }
 
     [Fact]
-    public void A_request_over_the_limit_is_answered_in_its_own_format()
+    public void Reads_have_a_limit_of_their_own_and_a_request_over_it_is_answered_in_its_own_format()
     {
         var client = new ClientCallsFixture();
-        for (var i = 0; i < ClientCalls.MaxCalls; i++)
-            client.Submit(Read);
+        for (var i = 0; i < 2 * ClientCalls.MaxCalls; i++)
+            client.Submit(i < ClientCalls.MaxCalls ? Read : GetStatus.Instance);
 
         Assert.IsType<ReadAnswer.Busy>(client.Submit(Read).Answer);
         Assert.IsType<CommandAnswer.Busy>(client.Submit(Write).Answer);
         Assert.IsType<NoAnswer>(client.Submit(GetStatus.Instance).Answer);
-        Assert.Equal(ClientCalls.MaxCalls, client.Sent.Count);
+        Assert.Equal(2 * ClientCalls.MaxCalls, client.Sent.Count);
     }
 
     [Fact]

@@ -2,10 +2,13 @@ using Raft.Actors.Machines;
 
 namespace Raft.Specs.Tools.Measure;
 
-/// <summary>The work of <see cref="BesidePostgres"/> and of <see cref="LargeTables"/>.</summary>
+/// <summary>
+/// The work of <see cref="BesidePostgres"/>, <see cref="LargeTables"/> and <see cref="QueryBurst"/>.
+/// </summary>
 internal sealed class Reservations : RaftTableMachine
 {
     public const int Products = 100_000, Customers = 100_000, FirstStock = 1_000_000_000, Batch = 1000;
+    public const int ScannedRows = 5000;
 
     /// <summary>Loaded items leave this much room between their keys, so that random ones fall between them.</summary>
     public const long Gap = 1 << 20;
@@ -37,6 +40,7 @@ internal sealed class Reservations : RaftTableMachine
         });
         Command((Put one) => items.Set(one.Key, new(one.Owner, one.Due, Text)));
         Query((Find one) => products[one.Product]);
+        Query((Scan _) => products.Seek().Take(ScannedRows).Sum(one => (long)one.Value.Stock));
         Query((Has one) => items.ContainsKey(one.Key));
         Query(
             (Totals _) => (orders.Count, products.Seek().Sum(one => (long)FirstStock - one.Value.Stock)),
@@ -63,6 +67,8 @@ internal sealed class Reservations : RaftTableMachine
     [RaftType("put-item")] public sealed record Put(long Key, long Owner, long Due) : IRaftCommand;
 
     [RaftType("find-product")] public sealed record Find(int Product) : IRaftQuery<Product>;
+
+    [RaftType("scan-products")] public sealed record Scan : IRaftQuery<long>;
 
     [RaftType("has-item")] public sealed record Has(long Key) : IRaftQuery<bool>;
 

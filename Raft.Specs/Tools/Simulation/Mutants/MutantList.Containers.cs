@@ -240,6 +240,6 @@ internal static partial class MutantList
             "new CommandAnswer.NotCommitted(forgotten.Reason)"),
         new("a call waits for a node whose connection is lost", nameof(ClientCalls),
             "SendAgain(call => call.Node == node, now);", ""),
-        new("takes any number of calls", nameof(ClientCalls), "if (_calls.Count >= MaxCalls)", "if (_calls.Count < 0)"),
+        new("takes any number of calls", nameof(ClientCalls), "_reads) >= MaxCalls)", "_reads) < 0)"),
     ];
 }
