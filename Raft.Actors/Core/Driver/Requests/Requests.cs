@@ -54,10 +54,10 @@ internal sealed class Requests(INodeState node, TurnObserver observer)
     /// <summary>Ends a read that is only a copy of another one: see <see cref="ICaller.Dismiss"/>.</summary>
     public void Dismiss(long ticket, TimeSpan now)
     {
-        if (!_waiting.Remove(ticket, out var waiter))
+        if (!_waiting.Remove(ticket, out var copy))
             return;
-        observer.Answered(ticket, new ReadAnswer.Unavailable("an earlier try gets the answer"), now - waiter.At);
-        waiter.Caller.Dismiss();
+        observer.Answered(ticket, new ReadAnswer.Unavailable("an earlier try gets the answer"), now - copy.At);
+        copy.Caller.Dismiss();
     }
 
     /// <summary>Answers a request that has no ticket.</summary>
