@@ -61,6 +61,26 @@ public sealed class LaggingMarkSpecs
     }
 
     [Fact]
+    public void Without_a_bound_it_gives_up_no_entry_that_a_silent_voter_may_have_or_that_one_reports()
+    {
+        var (cluster, leader, damaged, behind) = Crash();
+        cluster.Adjusts = settings => settings with { VotesByMark = true };
+        cluster.Restart(damaged);
+        cluster.Run(Long);
+        var (term, disk) = (damaged.Disk.Term, damaged.Replica.Ledger.Bootstrap!.Incarnation);
+
+        // The first answer has no more than its own log, and the second has the marked entries.
+        foreach (var (voter, end) in new[] { (leader, damaged), (behind, behind) }
+            .Select(one => (one.Item1, one.Item2.Disk.ReadLedger().Log.End)))
+        {
+            damaged.Tell(From(
+                voter,
+                new VoteReply(term, term + 1, false, true, disk) { LogEndTerm = end.Term, LogEndIndex = end.Index }));
+            Assert.True(damaged.Replica.LacksEntries);
+        }
+    }
+
+    [Fact]
     public void A_leader_that_has_sent_only_the_marked_entries_does_not_end_the_wait()
     {
         var (cluster, leader, damaged, behind) = Crash();

@@ -1,6 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Specs.Pure.Core.Consensus;
+using Raft.Specs.Pure.Core.Driver;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
@@ -253,9 +254,11 @@ internal static partial class MutantList
             "        if (_rounds.UnansweredSince is not { } sentAt)\n            return TimeSpan.Zero;\n",
             "        var sentAt = _rounds.MajorityAt;\n"),
         new("gives lost entries up before all voters have answered", nameof(LostEntries),
-            "if (_silent.Count > 0 || EntryLog", "if (_silent.Count > 1 || EntryLog"),
+            "if (_silent.Count > 0 || EntryLog", "if (_silent.Count > 1 || EntryLog")
+        { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("is elected without what another voter still has", nameof(LostEntries),
-            "        if (!EntryLog.Covers(_longest, (reply.LogEndTerm, index)))\n", "        if (index < 0)\n"),
+            "        if (!EntryLog.Covers(_longest, (reply.LogEndTerm, index)))\n", "        if (index < 0)\n")
+        { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("reads by its lease after it told another to stand", nameof(Leader),
             "!_transfer.HasSentTimeoutNow && ", ""),
         new("votes while a lease may run", nameof(Role),
