@@ -16,42 +16,49 @@ internal static class QueryBurst
         await using var nodes = new TableProcesses(3, 512L << 20);
         await nodes.Bootstrap();
         await nodes.AtLeader<bool>("stock");
-        await Capacity();                       // for the JIT compiler
-        var capacity = await Capacity();
         var term = (await nodes.Facts()).Max(node => node.Term);
-        say($"the cluster answers {capacity:F0} queries a second, each over {Reservations.ScannedRows:N0} rows");
 
-        var rate = (int)Math.Ceiling(Overload * capacity / nodes.Running.Count);
         var writing = nodes.At<TimedCalls>(isLeader: false, $"put?callers=1&seconds={seconds}&least=0&among=1000");
         var all = await Task.WhenAll(
-            nodes.Running.Keys.Select(node => nodes.Get<Outcomes>(node, $"flood?rate={rate}&seconds={seconds}")));
+            nodes.Running.Keys.Select(node => nodes.Get<Outcomes>(node, $"flood?seconds={seconds}")));
         var (commands, elections) = (await writing, (await nodes.Facts()).Max(node => node.Term) - term);
 
-        say($"{rate * all.Length} queries a second for {seconds} s: {all.Sum(one => one.Answered):N0} answered, "
-            + $"{all.Sum(one => one.Busy):N0} busy, {all.Sum(one => one.Others):N0} unavailable");
+        say($"in {seconds} s: {all.Sum(one => one.Sent):N0} queries over {Reservations.ScannedRows:N0} rows sent, "
+            + $"and {all.Sum(one => one.AnsweredMeanwhile):N0} answered");
+        say($"in the end: {all.Sum(one => one.Busy):N0} busy, {all.Sum(one => one.Unavailable):N0} unavailable");
         say($"commands meanwhile: {commands.Done} committed, {commands.Failed} failed, p99 {commands.P99Ms:F0} ms");
         say($"elections: {elections}");
         return elections == 0 && commands is { Done: > 0, Failed: 0 };
-
-        async Task<double> Capacity() => (await Task.WhenAll(nodes.Running.Keys.Select(
-            node => nodes.Get<TimedCalls>(node, "scan?callers=4&seconds=5")))).Sum(one => one.PerSecond);
     }
 
-    /// <summary>Begins reads at a fixed rate, however many are still open.</summary>
-    public static async Task<Outcomes> Flood(int rate, int seconds, Func<Task<ClientAnswer>> read)
+    /// <summary>
+    /// Sends ten reads for each one that is answered, so the overload stays the same when the node gets faster.
+    /// </summary>
+    public static async Task<Outcomes> Flood(int seconds, Func<Task<ClientAnswer>> read)
     {
-        var (reads, clock) = (new List<Task<ClientAnswer>>(), Stopwatch.StartNew());
+        var (reads, clock) = (new List<Task>(), Stopwatch.StartNew());
+        var (answered, busy, unavailable, meanwhile) = (0, 0, 0, 0);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
-        while (reads.Count < rate * seconds && await timer.WaitForNextTickAsync())
+        while (clock.Elapsed.TotalSeconds < seconds && await timer.WaitForNextTickAsync())
         {
-            while (reads.Count < rate * Math.Min(seconds, clock.Elapsed.TotalSeconds))
-                reads.Add(read());
+            meanwhile = Volatile.Read(ref answered);
+            while (reads.Count < Overload * (meanwhile + clock.Elapsed.TotalSeconds))
+                reads.Add(Count());
         }
 
-        var answers = await Task.WhenAll(reads);
-        var (answered, busy) = (answers.OfType<ReadAnswer.Value>().Count(), answers.OfType<ReadAnswer.Busy>().Count());
-        return new(answered, busy, answers.Length - answered - busy);
+        await Task.WhenAll(reads);
+        return new(reads.Count, meanwhile, busy, unavailable);
+
+        async Task Count()
+        {
+            _ = await read() switch
+            {
+                ReadAnswer.Value => Interlocked.Increment(ref answered),
+                ReadAnswer.Busy => Interlocked.Increment(ref busy),
+                _ => Interlocked.Increment(ref unavailable),
+            };
+        }
     }
 
-    public sealed record Outcomes(int Answered, int Busy, int Others);
+    public sealed record Outcomes(int Sent, int AnsweredMeanwhile, int Busy, int Unavailable);
 }

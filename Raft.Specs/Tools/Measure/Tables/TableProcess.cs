@@ -35,10 +35,8 @@ internal static class TableProcess
         app.MapGet("/put", (int callers, int seconds, long least, long among) => TimedCalls.Run(
             callers, seconds, least,
             async () => (await shop.TrySend(new Put(Any(among), Any(among), Any(among)))).IsCommitted));
-        app.MapGet("/scan", (int callers, int seconds) =>
-            TimedCalls.Run(callers, seconds, 0, async () => (await shop.TryRead(new Scan())).IsAnswered));
-        app.MapGet("/flood", (int rate, int seconds) =>
-            QueryBurst.Flood(rate, seconds, async () => (await shop.TryRead(new Scan())).Outcome));
+        app.MapGet("/flood", (int seconds) =>
+            QueryBurst.Flood(seconds, async () => (await shop.TryRead(new Scan())).Outcome));
         app.MapGet("/has", () => shop.Read(new Has(0)));
         app.MapGet("/totals", async () => await shop.Read(new Totals()) is var all
             ? new[] { all.Orders, all.Reserved }
