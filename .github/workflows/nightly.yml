@@ -33,6 +33,8 @@ jobs:
             verb: simulate --tables --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with commands that cross releases
             verb: simulate --tables --rollouts --seeds 10000 --seed ${{ github.run_number }}00000
+          - name: 10,000 seeds with migrations
+            verb: simulate --tables --migrations --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with the restore of a shard
             verb: simulate --shard-restore --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 20,000 seeds with wrong journals

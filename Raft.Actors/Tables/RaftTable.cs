@@ -3,6 +3,14 @@ using System.Linq.Expressions;
 
 namespace Raft.Actors.Machines;
 
+/// <summary>A <see cref="RaftTable{TKey, TRow}"/> with any types, as a migration lists them.</summary>
+public abstract class RaftTable
+{
+    private protected RaftTable(TableAccess access) => Access = access;
+
+    internal TableAccess Access { get; }
+}
+
 /// <summary>
 /// A table of a <see cref="RaftTableMachine"/>, sorted by its keys like a <see cref="RaftMap{TKey, TValue}"/>. The
 /// handlers of commands can change it and see their own changes, and those of queries can read it. Any other use throws
@@ -14,16 +22,17 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TRow">The type of the rows.</typeparam>
-public sealed class RaftTable<TKey, TRow>
+public sealed class RaftTable<TKey, TRow> : RaftTable
     where TKey : notnull
     where TRow : notnull
 {
-    internal RaftTable(TableAccess access) => Access = access;
+    internal RaftTable(TableAccess access)
+        : base(access)
+    {
+    }
 
     /// <summary>The number of rows. It reads none of them.</summary>
     public long Count => Access.Count();
-
-    internal TableAccess Access { get; }
 
     /// <summary>The row with a key.</summary>
     /// <exception cref="KeyNotFoundException">There is none.</exception>

@@ -29,8 +29,12 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
         : base(json)
     {
         _release = new TableRelease(Handlers);
-        _engine = new(() => new TableEngine(this, _release, _release.Close(FirstVersion)));
+        _engine = new(() => new TableEngine(
+            this, _release, _release.Close(FirstVersion, GetType()) with { FoundsAtOldest = FoundsAtOldest }));
     }
+
+    /// <inheritdoc cref="TableSchema.FoundsAtOldest"/>
+    internal bool FoundsAtOldest { get; set; }
 
     /// <summary>The tables measure themselves.</summary>
     protected sealed override long? EstimatedBytes => null;
@@ -69,15 +73,80 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected void FirstDefault(string path, object? value) => _release.AddFirstDefault(path, value);
 
     /// <summary>
+    /// Changes the record of a table's rows, in one release and without a pause. Handlers see only the new record.
+    /// Until you activate the version, rows are stored as the old one, so you can roll back. The activation converts
+    /// them in the background, and then switches to them at once.
+    /// </summary>
+    /// <remarks>
+    /// Two things wait for that switch: a row that changes when it is converted back and forth, and a search by an
+    /// index that the two records do not share. The functions may use only their argument.
+    /// </remarks>
+    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
+    /// <param name="table">The table, declared with the new record.</param>
+    /// <param name="convert">Converts the record of the previous release, which you keep under another name.</param>
+    /// <param name="back">Converts a new record back.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or the table has a migration.</exception>
+    protected void Migrate<TKey, TOld, TRow>(
+        int version, RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back)
+        where TKey : notnull
+        where TOld : notnull
+        where TRow : notnull
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        ArgumentNullException.ThrowIfNull(convert);
+        ArgumentNullException.ThrowIfNull(back);
+        var former = _release.AddFormer(table.Access.Name, typeof(TKey), typeof(TOld));
+        table.Access.Converter =
+            new(_release, former, table.Access, old => convert((TOld)old), row => back((TRow)row));
+        _release.AddMigration(new(version, former, [table.Access], convert));
+    }
+
+    /// <summary>
+    /// Gives a table a new key, or splits or merges tables. <b>The new tables refuse requests temporarily from the
+    /// rollout until the switch.</b> You can roll back until you activate the version. The activation copies the rows
+    /// in the background, then switches to the new tables at once, and erases the former one.
+    /// </summary>
+    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
+    /// <param name="from">A table of <see cref="Former"/>. Several of one version are copied in their order.</param>
+    /// <param name="into">The new tables. They begin empty, also if one has the name of a former table.</param>
+    /// <param name="copy">
+    /// Gets the key and the row of each former row, and sets rows in the new tables. It can read all tables. It must
+    /// read a row before it replaces it, so that two old keys cannot give one new key by accident.
+    /// </param>
+    /// <exception cref="InvalidOperationException">A table has another migration.</exception>
+    protected void Migrate<TKey, TOld>(
+        int version, RaftTable<TKey, TOld> from, IEnumerable<RaftTable> into, Action<TKey, TOld> copy)
+        where TKey : notnull
+        where TOld : notnull
+    {
+        ArgumentNullException.ThrowIfNull(from);
+        ArgumentNullException.ThrowIfNull(into);
+        ArgumentNullException.ThrowIfNull(copy);
+        _release.AddMigration(new(version, from.Access, [.. into.Select(table => table.Access).Distinct()], copy)
+        {
+            Copy = (key, row) => copy((TKey)key, (TOld)row),
+        });
+    }
+
+    /// <summary>Declares a table as the previous release has it. Only a migration can read it.</summary>
+    /// <typeparam name="TKey">The type of its keys in that release.</typeparam>
+    /// <typeparam name="TRow">The record of its rows in that release, under another name.</typeparam>
+    /// <param name="name">Its stored name.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored. The message has the remedy.</exception>
+    protected RaftTable<TKey, TRow> Former<TKey, TRow>(string name)
+        where TKey : notnull
+        where TRow : notnull => new(_release.AddFormer(name, typeof(TKey), typeof(TRow)));
+
+    /// <summary>
     /// Erases a table or a property that this release no longer declares, when you activate a version. Until then the
     /// values stay, and you can roll back. Afterwards, earlier releases are refused.
     /// </summary>
-    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
     /// <param name="path">Such as <c>orders</c>, <c>orders.Lines.Note</c> or <c>command:place.Note</c>.</param>
     protected void Drop(int version, string path) => _release.AddStep(new(version, StepKind.Drop, path));
 
     /// <summary>Erases a property that has never had a default, in the same way.</summary>
-    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
     /// <param name="path">Such as <c>orders.Fee</c>.</param>
     /// <param name="meanwhile">Its value in new data until the activation, for releases that still read it.</param>
     protected void Drop<T>(int version, string path, T meanwhile) =>
@@ -85,9 +154,10 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 
     /// <summary>
     /// Computes a property for each row. The work begins when you activate a version, and runs in the background. From
-    /// then on earlier releases are refused, because their new rows would lack the value.
+    /// then on earlier releases are refused, because their new rows would lack the value. Prefer <c>Migrate</c>, with
+    /// which handlers never see a row that is not filled yet.
     /// </summary>
-    /// <param name="version">2 for the first release with drops or fills, 3 for the next, and so on.</param>
+    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
     /// <param name="table">The table.</param>
     /// <param name="property">Names a property of the row that has a default, usually null.</param>
     /// <param name="value">Gets the key and the row, and returns the value. It can read tables.</param>
@@ -112,7 +182,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 
     void IStateMachine.Restore(Stream image, long index) => Engine.Load(disk => disk.Restore(image, index));
 
-    long IDurableStateMachine.Open(string folder, long memoryBytes) => Engine.Disk.Open(folder);
+    long IDurableStateMachine.Open(string folder, long memoryBytes) => Engine.Open(folder);
 
     IStateChanges? IDurableStateMachine.CaptureChanges(long index) => Engine.Disk.CaptureChanges(index);
 
@@ -123,6 +193,6 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     void IDisposable.Dispose()
     {
         if (_engine.IsValueCreated)
-            Engine.Disk.Dispose();
+            Engine.Close();
     }
 }

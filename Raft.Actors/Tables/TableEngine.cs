@@ -22,6 +22,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     private readonly BlockedTimers _blocked = new();
     private volatile TableState _applied;
     private long _receiptsSeenMs;
+    private string? _folder;
+    private RunningTrial? _trial;
 
     public TableEngine(RaftMachine machine, TableRelease release, TableSchema schema)
     {
@@ -32,6 +34,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     }
 
     public TableSchema Schema { get; }
+
+    public DeclaredMigrations Migrations => _release.Migrations;
 
     public DurableRows<TableHead> Disk { get; } = new();
 
@@ -89,17 +93,21 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public string? Refusal { get; set; }
 
+    public string? NeedsLibrary => Mismatch is null && (Schema.Earlier is not null || Binding.AddsChangedTypes)
+        ? "a migration or a widened type needs RaftAkka 0.8.0 or later on all members first"
+        : null;
+
     /// <summary>The name of this node, for refusals.</summary>
     public NodeId Node { private get; set; }
 
     /// <summary>
-    /// A positive hash of the release's drops, fills and indexes. An activation and the drop of an index need the same
+    /// A positive hash of the release's steps and indexes. An activation and the drop of an index need the same
     /// on all members.
     /// </summary>
     public int StepsHash { get; }
 
     /// <summary>The active and the newest version, and the running fills. The node adds the members.</summary>
-    public RaftVersions Versions => TableReports.VersionsOf(_applied);
+    public RaftVersions Versions => TableReports.VersionsOf(_applied, _release);
 
     /// <summary>The stored bytes of the catalog; none without a replica.</summary>
     public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog is { Revision: > 0 } own ? own.Write() : default;
@@ -109,9 +117,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
 
     public IResultDuties DutiesOn(
-        INodeState node, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
+        INodeState node, INodeThread thread, IImageStore images, TurnObserver observer,
+        Action<ClientCall, ICaller> submit)
     {
-        var watch = new TableWatch(node, this, images, observer, submit);
+        var watch = new TableWatch(node, thread, this, images, observer, submit);
         (Node, _handlers.AwaitsHandover) = (node.Settings.Node, watch.Handover.Request);
         return watch;
     }
@@ -157,7 +166,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     {
         var (result, store) = (TableResult.Read(payload, _applied.Position), Disk.Rows);
         var next = _applied.After(result.Rows, context.Index);
-        var changed = new AppliedRows(next.Binding, _release.Format);
+        var changed = new AppliedRows(next.Binding, _release)
+        {
+            HasSwitched = next.Binding.Schema.Begins != Binding.Schema.Begins && Binding.Catalog.Revision > 0,
+        };
         lock (store.Gate)
         {
             // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
@@ -184,9 +196,50 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         return result.Failure is { } failure ? throw failure : result.Reply;
     }
 
+    /// <inheritdoc cref="IDurableStateMachine.Open"/>
+    public long Open(string folder)
+    {
+        ScratchRows<TableHead>.Delete(_folder = folder);
+        return Disk.Open(folder);
+    }
+
+    public void Close()
+    {
+        _trial?.Dispose();
+        Disk.Dispose();
+    }
+
+    /// <summary>A dry run of this release, for any rows.</summary>
+    public TableTrial TrialOf(int version, int maxResultBytes) => new(_release, Schema, version, maxResultBytes);
+
+    /// <summary>Begins one for the applied rows.</summary>
+    public RunningTrial Try(int version, int maxResultBytes)
+    {
+        _trial?.Dispose();
+        return _trial = new(TrialOf(version, maxResultBytes), Disk.Rows, _folder);
+    }
+
+    /// <inheritdoc cref="TableTrial.Writes"/>
+    public bool TrialWrites(int version) => TableTrial.Writes(_applied, version);
+
+    /// <inheritdoc cref="MigrationCheck.BytesOfCopies"/>
+    public long BytesOfCopies(int version)
+    {
+        try
+        {
+            lock (Disk.Rows.Gate)
+                return MigrationCheck.BytesOfCopies(_release, new(new(Disk.Rows.View), _applied), version);
+        }
+        catch (Exception broken) when (broken is IOException or InvalidDataException)
+        {
+            return 0;                           // the next entry meets the same error, and the node handles it there
+        }
+    }
+
     /// <summary>Replaces the rows, and reads what the node keeps of them in memory.</summary>
     public void Load(Action<DurableRows<TableHead>> restore)
     {
+        _trial?.Dispose();
         _unapplied.Clear();
         _deleted.Clear();
         _blocked.Clear();
@@ -212,7 +265,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     /// <summary>Lists the tables for an operator. Any thread may call this, and it blocks.</summary>
     /// <exception cref="IOException">The node has no state now.</exception>
-    public IReadOnlyList<TableSummary> Summarize() => Read(TableReports.Summarize);
+    public IReadOnlyList<TableSummary> Summarize() => Read(tables => TableReports.Summarize(tables, _release));
 
     /// <summary>Reads rows in the same way. Returns null if there is no such table.</summary>
     /// <exception cref="FormatException">The key or the token is not one of that table.</exception>
@@ -221,7 +274,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>Names the defaults that this release is about to assume for restored data, or returns null.</summary>
     /// <param name="firstPosition">The position at which the last restore has begun the log, or 0.</param>
     public string? WarningForRestored(long firstPosition) => _applied.Position < firstPosition
-        ? Schema.FirstDefaults.WarningForRestored(_applied.Binding.Catalog.Root, _applied.Binding.Declared.Root)
+        ? Binding.Schema.FirstDefaults.WarningForRestored(Binding.Catalog.Root, Binding.Declared.Root)
         : null;
 
     /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>

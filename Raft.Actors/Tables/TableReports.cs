@@ -7,12 +7,18 @@ internal static class TableReports
 {
     private const int MaxSymptoms = 8;
 
-    public static RaftVersions VersionsOf(TableState state)
+    public static RaftVersions VersionsOf(TableState state, TableRelease release)
     {
         var catalog = state.Binding.Declared;
+        List<string> waiting =
+        [
+            .. release.Migrations.All.Where(one => one.Version > catalog.CompleteVersion && one.Converter is null)
+                .SelectMany(one => one.Targets).Select(table => table.Name).Distinct(),
+        ];
         return new(catalog.Version, state.Binding.Schema.Newest, catalog.CompleteVersion, [], [])
         {
-            Fills = state.Jobs.Count(job => job.Kind == JobKind.Fill),
+            Fills = state.Jobs.Count(job => job.IsStep),
+            Waiting = waiting is [] ? null : string.Join(", ", waiting),
         };
     }
 
@@ -20,7 +26,7 @@ internal static class TableReports
         .Take(MaxSymptoms)
         .Select(job => (job.Kind == JobKind.Build
             ? new Symptom(ProblemCode.IndexFailed, null, $"Rows violate the index {job.Subject}, so it is not in use.")
-            : new Symptom(ProblemCode.FillFailing, null, $"The {job} cannot continue.")) with
+            : new Symptom(CodeOf(job), null, $"The {job} cannot continue.")) with
         {
             Detail = string.Join("; ", job.Problems),
         });
@@ -28,13 +34,12 @@ internal static class TableReports
     public static IEnumerable<Symptom> PausedIn(TableState state, string why) => state.Jobs
         .Where(job => job is { Grows: true, RetryMs: not TableJob.Never }).Take(1)
         .Select(job => new Symptom(
-            job.Kind == JobKind.Build ? ProblemCode.IndexFailed : ProblemCode.FillFailing, null,
-            $"The {job} is paused, because {why}.")
+            CodeOf(job), null, $"The {job} is paused, because {why}.")
         {
             Advice = "Make more room, and the work continues.",
         });
 
-    public static IReadOnlyList<TableSummary> Summarize(TableTransaction tables) =>
+    public static IReadOnlyList<TableSummary> Summarize(TableTransaction tables, TableRelease release) =>
     [
         .. from table in tables.Catalog.Tables
            let size = tables.SizeOf(table)
@@ -43,11 +48,28 @@ internal static class TableReports
                    ? Show(index.Name, "building", build)
                    : new(index.Name, "ready", null, []))
            let work = tables.Jobs.Where(job => job.Id == table.Id).Select(job => Show($"{job}", "running", job))
+               .Concat(Waiting(tables, release, table))
            let shape = tables.Catalog.Root.Find(table.Name)!
            select new TableSummary(
                table.Name, size.Rows, size.Bytes, [.. indexes], [.. work], TableBrowser.TypeOf(shape.Parts[0]),
                [.. TableBrowser.ColumnsOf(shape)]),
     ];
+
+    private static ProblemCode CodeOf(TableJob job) => job.Kind switch
+    {
+        JobKind.Build => ProblemCode.IndexFailed,
+        JobKind.Copy => ProblemCode.MigrationFailing,
+        _ => ProblemCode.FillFailing,
+    };
+
+    /// <summary>A pending migration of a table whose rows are not being copied now.</summary>
+    private static IEnumerable<TableWork> Waiting(TableTransaction tables, TableRelease release, StoredTable table) =>
+        from migration in release.Migrations.All
+        where migration.Source.Name == table.Name && migration.Version > tables.Catalog.CompleteVersion
+            && !tables.Jobs.Any(job => job.Kind == JobKind.Copy && job.Id == table.Id)
+        select new TableWork(
+            $"{MigrationCopy.JobOf(migration, tables)}",
+            migration.Version > tables.Catalog.Version ? "not activated" : "waiting", null, []);
 
     private static TableWork Show(string name, string state, TableJob job) =>
         new(name, job.IsStuck ? "failed" : state, job.RowsDone, [.. job.Problems]);

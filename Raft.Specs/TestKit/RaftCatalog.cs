@@ -1,20 +1,122 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Raft.Actors.Client;
+using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+using Raft.Testing.Schema;
 
 namespace Raft.Testing;
 
 /// <summary>Checks the next release of a <see cref="RaftTableMachine"/> before it is deployed.</summary>
 public static class RaftCatalog
 {
+    private const string Accept = "RAFT_SCHEMA";
+    private const int MaxShownLines = 20;
+
     /// <summary>
-    /// Compares a release with the catalog in a backup, as a node does at its start. It runs no handler and builds no
-    /// index.
+    /// Compares a release with a schema file that you check in, by the rules of the nodes. So a careless edit fails a
+    /// test, and not the rollout. A sound change fails too, until you accept it: run the test once with the environment
+    /// variable <c>RAFT_SCHEMA=accept</c>, which also creates the file.
+    /// </summary>
+    /// <param name="file">The path of the file, relative to the source file of the test.</param>
+    /// <param name="machine">Creates the state machine.</param>
+    /// <param name="source">The compiler passes this.</param>
+    /// <exception cref="RaftCatalogException">
+    /// The release does not fit the file, or the file needs a change or cannot be read. The message says what to do.
+    /// </exception>
+    public static void VerifySchema(string file, Func<RaftTableMachine> machine, [CallerFilePath] string source = "") =>
+        CompareSchema(
+            Path.GetFullPath(file, FolderOf(source)), machine, Environment.GetEnvironmentVariable(Accept) == "accept");
+
+    /// <summary>
+    /// Compares a release with the catalog in a backup, as a node does at its start. Then it runs the release's
+    /// migrations and fills on a scratch copy of all rows, in the folder for temporary files. It runs no handler.
+    /// <para>
+    /// A row that the release cannot read, or that has a null where the release declares none, is only named on the
+    /// console. The overload with <c>progress</c> fails for those too.
+    /// </para>
     /// </summary>
     /// <param name="backup">The path of a recent backup of the group, or of its whole set.</param>
     /// <param name="machine">Creates the state machine of the next release.</param>
-    /// <exception cref="RaftCatalogException">The release would misread the data.</exception>
+    /// <exception cref="RaftCatalogException">The release would misread the data, or would fail at a row.</exception>
     /// <exception cref="InvalidDataException">The file is damaged, or is no backup of tables.</exception>
-    public static void Verify(string backup, Func<RaftTableMachine> machine)
+    public static void Verify(string backup, Func<RaftTableMachine> machine) =>
+        Verify(backup, machine, _ => { }, Console.WriteLine);
+
+    /// <summary>
+    /// Does the same, and also fails for a row that the release cannot read, or that has a null where it declares none.
+    /// </summary>
+    /// <param name="backup">The path of a recent backup of the group, or of its whole set.</param>
+    /// <param name="machine">Creates the state machine of the next release.</param>
+    /// <param name="progress">Gets a line about once a second, such as the output of your test.</param>
+    /// <exception cref="RaftCatalogException">The release would misread the data, or would fail at a row.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged, or is no backup of tables.</exception>
+    public static void Verify(string backup, Func<RaftTableMachine> machine, Action<string> progress)
+    {
+        ArgumentNullException.ThrowIfNull(progress);
+        Verify(backup, machine, progress, rows => throw new RaftCatalogException(rows));
+    }
+
+    /// <summary>
+    /// Lets a new group begin before the migrations, drops and fills of its release, as if that had just been rolled
+    /// out. So a test can see what waits for the switch, and can call <c>Activate</c>. Without this, a new group begins
+    /// at the newest version.
+    /// </summary>
+    /// <param name="machine">A new state machine, which no node has yet.</param>
+    /// <returns>The same object.</returns>
+    public static TMachine BeforeActivation<TMachine>(TMachine machine)
+        where TMachine : RaftTableMachine
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        machine.FoundsAtOldest = true;
+        return machine;
+    }
+
+    internal static void CompareSchema(string path, Func<RaftTableMachine> machine, bool accepts)
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        using var release = machine();
+        List<TableCatalog> stored;
+        try
+        {
+            stored = File.Exists(path) ? SchemaFile.Read(File.ReadAllLines(path)) : [];
+        }
+        catch (FormatException wrong)
+        {
+            throw new RaftCatalogException($"{path} is no schema file: {wrong.Message}.");
+        }
+
+        // The file is compared as it would be written, so its line ends and comments make no difference.
+        string[] before = stored is [] ? [] : [.. SchemaFile.Write(stored)];
+        string[] after = [.. SchemaFile.Write(SchemaCheck.After(stored, release.Engine))];
+        if (before.SequenceEqual(after))
+            return;
+        if (!accepts)
+            throw new RaftCatalogException(
+                (stored is [] ? $"{path} does not exist." : $"This release fits {path}, but the file must change.")
+                + $" To accept that, run this test with the environment variable {Accept}=accept, and commit the file."
+                + (stored is [] ? "" : Lacking(before, after, '-') + Lacking(after, before, '+')));
+        File.WriteAllText(path, string.Concat(after.Select(line => $"{line}\n")));
+
+        static string Lacking(string[] lines, string[] others, char mark) => string.Concat(lines.Distinct()
+            .Where(line => line.Length > 0 && lines.Count(line.Equals) > others.Count(line.Equals))
+            .Take(MaxShownLines).Select(line => $"\n{mark} {line}"));
+    }
+
+    /// <summary>A build for CI can rewrite the paths of sources. Then the folder of the project counts.</summary>
+    private static string FolderOf(string source)
+    {
+        if (Path.GetDirectoryName(source) is { } own && Path.IsPathFullyQualified(own) && Directory.Exists(own))
+            return own;
+        var folder = new DirectoryInfo(AppContext.BaseDirectory);
+        while (folder is not null && !folder.EnumerateFiles("*.?sproj").Any())
+            folder = folder.Parent;
+        return folder?.FullName ?? AppContext.BaseDirectory;
+    }
+
+    private static void Verify(
+        string backup, Func<RaftTableMachine> machine, Action<string> progress, Action<string> warn)
     {
         ArgumentNullException.ThrowIfNull(machine);
         using var release = machine();
@@ -24,9 +126,40 @@ public static class RaftCatalog
         {
             using (part)
             {
+                var name = part.Group ?? "the tables";
                 if (release.Engine.Inspect(part.OpenState()).Mismatch is { } why)
-                    throw new RaftCatalogException($"This release would misread {part.Group ?? "the tables"}. {why}");
+                    throw new RaftCatalogException($"This release would misread {name}. {why}");
+                var (_, failures, warnings) = Try(release.Engine, part, text => progress($"{name}: {text}"));
+                if (!failures.IsEmpty)
+                    throw new RaftCatalogException(
+                        $"The activation of this release would stop in {name}:{TrialReport.Listed(failures)}");
+                if (!warnings.IsEmpty)
+                    warn($"Some rows of {name} do not fit this release:{TrialReport.Listed(warnings)}");
             }
+        }
+    }
+
+    private static TrialReport Try(TableEngine release, Backup backup, Action<string> progress)
+    {
+        var trial = release.TrialOf(release.Schema.Newest, new ConsensusSettings().MaxCommandBytes);
+        var (folder, shownAt) = (Directory.CreateTempSubdirectory("raft-verify-"), Stopwatch.GetTimestamp());
+        try
+        {
+            RowImage<TableHead>.Read(backup.OpenState(), image =>
+            {
+                foreach (var text in trial.Run(image.Head, image.Rows, folder.FullName))
+                {
+                    if (Stopwatch.GetElapsedTime(shownAt) < TimeSpan.FromSeconds(1))
+                        continue;
+                    shownAt = Stopwatch.GetTimestamp();
+                    progress(text);
+                }
+            });
+            return trial.Result;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
         }
     }
 }

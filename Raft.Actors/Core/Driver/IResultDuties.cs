@@ -7,11 +7,13 @@ namespace Raft.Actors.Driver;
 internal interface IResultWriter : Machines.IRehearsal
 {
     /// <param name="node">The node.</param>
+    /// <param name="thread">Runs work in the background.</param>
     /// <param name="images">Knows its free disk space.</param>
     /// <param name="observer">Gets the warnings about the release.</param>
     /// <param name="submit">Handles a request like that of a client.</param>
     IResultDuties DutiesOn(
-        INodeState node, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit);
+        INodeState node, INodeThread thread, IImageStore images, TurnObserver observer,
+        Action<ClientCall, ICaller> submit);
 }
 
 /// <summary>
@@ -47,8 +49,8 @@ internal interface IResultDuties
     /// <summary>The leader's refusal of a command, or null.</summary>
     CommandAnswer? Refuse(ReadOnlyMemory<byte> command);
 
-    /// <summary>The answer to <see cref="Machines.RaftVersions.Query"/>.</summary>
-    ReadAnswer.Value Versions();
+    /// <summary>The answer to a query of <see cref="Machines.RaftVersions.IsQuery"/>.</summary>
+    ReadAnswer.Value Versions(ReadOnlyMemory<byte> query);
 
     /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
     StartTransfer? TurnEnded();

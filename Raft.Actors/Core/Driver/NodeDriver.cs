@@ -63,7 +63,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _scrubber = new Scrubber(this, this, images, () => _snapshots.Latest);
         if (Abilities.Succession is { } versions)
             Succession = new Succession(this, this, _requests, versions, () => _snapshots.Latest);
-        Results = (Abilities.Rehearsal as IResultWriter)?.DutiesOn(this, images, _observer, Receive);
+        Results = (Abilities.Rehearsal as IResultWriter)?.DutiesOn(this, this, images, _observer, Receive);
         _server = new RequestServer(this, this, effects, _requests, _snapshots, _restorer);
         _output = new TurnOutput(this, effects, _requests, _server, _snapshots, _observer);
         (_disk, _timer) = (new SlowDisk(this, effects), new NodeTimer(this, effects));

@@ -46,6 +46,11 @@ internal interface ILeaderInputs
     /// </summary>
     bool MayUse(int level);
 
+    /// <summary>The payload needs a level of the library, to which the leader must raise the log first.</summary>
+    void NeedsLevel(int library)
+    {
+    }
+
     /// <summary>The time of day in Unix milliseconds, or null if no majority confirms the leader's clock.</summary>
     long? UtcMs();
 

@@ -76,6 +76,28 @@ internal readonly record struct ActivationRequest(int Version, bool IsRehearsal)
     public ReadOnlyMemory<byte> Write() => new CompactWriter().Byte(Mark).Number(Version).Flag(IsRehearsal).Written;
 }
 
+/// <summary>Asks the leader of tables for a dry run of an activation, or for its report.</summary>
+/// <param name="Version">The version.</param>
+/// <param name="Id">Tells this dry run from others.</param>
+internal readonly record struct TrialRequest(int Version, long Id)
+{
+    /// <summary>The query. Its answer is that of <see cref="RaftVersions.Query"/>, with the report.</summary>
+    public ReadOnlyMemory<byte> Write() => new CompactWriter().Raw(RaftVersions.Query.Span).Number(Version).Number(Id)
+        .Written;
+
+    /// <summary>Returns null for any other query.</summary>
+    public static TrialRequest? Read(ReadOnlyMemory<byte> query)
+    {
+        if (!query.Span.StartsWith(RaftVersions.Query.Span))
+            return null;
+        var from = new CompactReader(query[1..]);
+        var (version, id) = (from.Number(), from.Number());
+        return from.Complete && version is > 0 and <= ActivationRequest.MaxVersion && id > 0
+            ? new((int)version, id)
+            : null;
+    }
+}
+
 /// <summary>The versions of a <c>RaftMachine</c> in a group, as its leader knows them.</summary>
 /// <param name="Active">The version that runs the commands. It is 1 until a successor has been activated.</param>
 /// <param name="Newest">The newest version that has a class. You can activate it if it is not active yet.</param>
@@ -101,11 +123,17 @@ public sealed record RaftVersions(
     /// <summary>The latest addition that the log has used, so that no rollback can end it.</summary>
     internal int Used { get; init; }
 
-    /// <summary>For tables: the number of fills that are running. Otherwise null.</summary>
+    /// <summary>For tables: the number of fills and migrations that are running. Otherwise null.</summary>
     internal int? Fills { get; init; }
 
-    /// <summary>For tables: a hash of the drops, fills and indexes of the leader's release.</summary>
+    /// <summary>For tables: a hash of the steps and indexes of the leader's release.</summary>
     internal long StepsHash { get; init; }
+
+    /// <summary>For tables: the names of those that refuse requests until a migration has switched, or null.</summary>
+    internal string? Waiting { get; init; }
+
+    /// <summary>For tables: the leader's dry run, or null. Only its caller gets the findings.</summary>
+    internal TrialReport? Trial { get; init; }
 
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
@@ -119,17 +147,19 @@ public sealed record RaftVersions(
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
-        : Fills > 0 ? " A fill is still running, so keep its line."
+        : Fills > 0 ? " A migration or a fill is still running, so keep its line."
         : Fills == 0 && Active > 1 && coversAll
-            ? FormattableString.Invariant($" You can replace its drops and fills with Succeeds({Active}).")
+            ? FormattableString.Invariant($" You can replace its lines with Succeeds({Active}).")
         : Fills == 0 ? ""
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."
         : Active == 1 ? ""
         : coversAll ? " No member needs an earlier class, so you can delete it."
-        : " This shard needs no earlier class, but keep it until no other shard does.");
+        : " This shard needs no earlier class, but keep it until no other shard does.")
+        + (Waiting is null ? "" : $" Until its migration is complete, requests for {Waiting} are refused.");
 
-    internal static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [Mark];
+    internal static bool IsQuery(ReadOnlyMemory<byte> query) =>
+        query.Span is [Mark] || TrialRequest.Read(query) is not null;
 
     /// <summary>Returns null for the answer of a leader whose library has no successors.</summary>
     internal static RaftVersions? Read(ReadOnlyMemory<byte> answer)
@@ -142,6 +172,12 @@ public sealed record RaftVersions(
             read = read with { Usable = Version(), Used = Version() };
         if (!from.Complete)
             read = read with { Fills = Version(), StepsHash = from.Number() };
+        if (!from.Complete)
+            read = read with
+            {
+                Waiting = from.Text() is { Length: > 0 } names ? names : null,
+                Trial = from.Flag() ? TrialReport.Read(ref from) : null,
+            };
         return from.Broken ? null : read;
 
         int Version() => (int)Math.Min(from.Number(), ActivationRequest.MaxVersion);
@@ -153,6 +189,8 @@ public sealed record RaftVersions(
     {
         var to = new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
             .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used);
-        return (Fills is { } running ? to.Number(running).Number(StepsHash) : to).Written;
+        if (Fills is { } running)
+            to.Number(running).Number(StepsHash).Text(Waiting ?? "").Flag(Trial is not null);
+        return (Trial?.WriteTo(to) ?? to).Written;
     }
 }

@@ -42,6 +42,9 @@ internal enum Shortage
 
     /// <summary>Its disk has no room for more data.</summary>
     DiskFull = 32,
+
+    /// <summary>Its disk has no room for the copies of the migrations that wait for their activation.</summary>
+    Copy = 64,
 }
 
 /// <summary>The sizes of the shares. The last sixteenth of the memory is left for the runtime.</summary>

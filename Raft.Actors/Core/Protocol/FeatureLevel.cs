@@ -30,6 +30,9 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which a host reads a <see cref="Bundle"/>. No log needs it for that.</summary>
     public const int Bundles = 2;
 
+    /// <summary>The library's level from which tables can have migrations and widened types.</summary>
+    public const int Migrations = 3;
+
     /// <summary>
     /// The state machine's level of every log with tables. No <c>RaftMachine</c> of any version reaches it, so none
     /// takes such a log for its own.
@@ -37,7 +40,7 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     public const int Tables = 7_000_001;
 
     /// <summary>The highest level of the library that this version knows.</summary>
-    public const int KnownLibrary = Jumps;
+    public const int KnownLibrary = Migrations;
 
     /// <summary>
     /// In a log: the level of the successor that was activated last, or 0. <see cref="Machine"/> alone does not tell,

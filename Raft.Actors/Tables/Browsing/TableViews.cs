@@ -17,7 +17,7 @@ internal sealed record TableColumn(string Name, string Type);
 /// <param name="Rows">The number of its rows.</param>
 /// <param name="Bytes">Their size, without indexes.</param>
 /// <param name="Indexes">Its indexes.</param>
-/// <param name="Work">The fills and erasures in progress.</param>
+/// <param name="Work">The migrations, fills and erasures that have not ended.</param>
 /// <param name="Key">The type of its keys.</param>
 /// <param name="Columns">The properties of its rows.</param>
 internal sealed record TableSummary(
@@ -26,7 +26,7 @@ internal sealed record TableSummary(
 
 /// <summary>An index, or other work that passes through the rows of a table.</summary>
 /// <param name="Name">The name of the index, or what the work is.</param>
-/// <param name="State">ready, building, running or failed.</param>
-/// <param name="RowsDone">The rows that it has passed, or null if it is complete.</param>
+/// <param name="State">ready, building, not activated, waiting, running or failed.</param>
+/// <param name="RowsDone">The rows that it has passed, or null if it is not running.</param>
 /// <param name="Problems">Why it has failed. They quote rows.</param>
 internal sealed record TableWork(string Name, string State, long? RowsDone, IReadOnlyList<string> Problems);

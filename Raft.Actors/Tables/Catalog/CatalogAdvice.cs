@@ -22,8 +22,8 @@ internal static class CatalogAdvice
             $"Version {active} is active, and this release has only version {newest}. Deploy a later one. If this "
             + $"release has only deleted the lines of that version, write Succeeds({active}).",
         SkippedSteps(var oldest) =>
-            $"This release lacks the drops and fills up to version {oldest}, which this data has not completed. Deploy "
-            + "the release that has them, activate it, and wait for its fills.",
+            $"This release lacks the steps up to version {oldest}, which this data has not completed. Deploy the "
+            + "release that has them, activate it, and wait until they are complete.",
         OtherSteps(var version, var activated) =>
             $"Version {version} was activated with {string.Join(", ", activated)}. Keep exactly these, in this order, "
             + $"and give new steps the version {nextVersion}.",
@@ -32,7 +32,7 @@ internal static class CatalogAdvice
         SharedDefault(var index, var column, var isStored) =>
             $"The index {index.Name} needs the default null for {column.Name}, because all rows of earlier releases "
             + $"have the value {column.Default}. " + (isStored
-                ? "That default is stored now, so first give each row its own value with a Fill."
+                ? $"That default is stored now, so give each row its own value with {Migrate(nextVersion)}."
                 : "Use a nullable property with = null."),
         TwoLayouts(var index, var column, var one, var other) =>
             $"The index {index.Name} needs one form of {column}, but those of '{one}' and '{other}' differ. First "
@@ -47,11 +47,12 @@ internal static class CatalogAdvice
     private static string Predicate(At difference, int nextVersion) => difference switch
     {
         OtherType(_, var stored, var own, var isKey) =>
-            $"is stored as {stored}, and this release has {own}. {Instead(isKey)}",
-        BecameAbstract(_, var isKey) => $"is stored without a subclass, so it cannot be abstract. {Instead(isKey)}",
+            $"is stored as {stored}, and this release has {own}. {Instead(isKey, nextVersion)}",
+        BecameAbstract(_, var isKey) =>
+            $"is stored without a subclass, so it cannot be abstract. {Instead(isKey, nextVersion)}",
         OtherKey(_, var stored, var own) =>
             $"is sorted by ({NamesOf(stored)}), and this release has ({NamesOf(own)}). Mark a renamed property with "
-            + $"[RaftRenamed]. {Instead(isKey: true)}",
+            + $"[RaftRenamed]. {Instead(isKey: true, nextVersion)}",
         OtherFlags(_, var stored, var own) =>
             $"is stored by its name and combines ({stored}), so stored values would become ({own}). Keep its flags, "
             + "and add another member for the new combination.",
@@ -59,22 +60,22 @@ internal static class CatalogAdvice
             $"can be stored as a number, and this release changes {member} from {stored} to {own}. Give each member "
             + "its earlier number, and new members unused ones.",
         MovedElement(_, var element) => $"is a tuple, which is stored by position. Move {element} back.",
-        AddedWithoutDefault(_, var added) =>
+        AddedWithoutDefault =>
             "is new and has no constant default, so stored data has no value for it. Give it one, such as = null in "
-            + "the record's parameters, and compute nothing in its initializer. To compute it for stored rows, also "
-            + $"write Fill({nextVersion}, table, row => row.{added.CodeName ?? added.Name}, (key, row) => …).",
+            + "the record's parameters, and compute nothing in its initializer. To compute it for stored rows, or to "
+            + $"make it required, write {Migrate(nextVersion)}.",
         RemovedWithoutDefault(var path, var stored) =>
             $"is stored without a default, and this release lacks it. Keep it, or write {Drop(nextVersion, path)} with "
             + $"the {stored} that earlier releases shall see in new data.",
         MayBeRenamed(var path, var stored, var added, var isInRoot, var needsDefault) =>
             $"is stored, and this release lacks it and adds {added.CodeName ?? added.Name}. If it is renamed, write "
             + $"{Rename(stored, isInRoot)}. "
-            + (added.HasTypeOf(stored) ? "" : "To move its values, keep both and fill the new one. ")
+            + (added.HasTypeOf(stored) ? "" : $"To convert its values, write {Migrate(nextVersion)}. ")
             + $"If the two are unrelated, write {(needsDefault ? Drop(nextVersion, path) : Unrelated(path))} in the "
             + "constructor.",
         MayBeMoved(var path, var added) =>
             $"is stored, and this release lacks it and adds '{added}'. If the two are unrelated, write "
-            + $"{Unrelated(path)} in the constructor. To move its values, keep both and fill the new one.",
+            + $"{Unrelated(path)} in the constructor. To move its values, write {Migrate(nextVersion)}.",
         LacksFilled(var path, var stored, var version) =>
             $"was filled in version {version}, and this release lacks it. If it is renamed, write "
             + $"{Rename(stored, isInRoot: false)}. If it is unused, write {Unrelated(path)} in the constructor.",
@@ -85,9 +86,12 @@ internal static class CatalogAdvice
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
     };
 
-    private static string Instead(bool isKey) => isKey
-        ? "The type of a key or an indexed property cannot change: add another table or property."
-        : "Keep its type. For another one, add a property and fill it.";
+    private static string Instead(bool isKey, int version) =>
+        $"To change the rows of a table, keep their old record under another name, and write {Migrate(version)}"
+        + (isKey ? $"; for another key, write Migrate({version}, Former<…>(name), into: [table], …)" : "")
+        + ". To change a message, give it a new [RaftType].";
+
+    private static string Migrate(int version) => $"Migrate({version}, table, old => …, back: row => …)";
 
     private static string NamesOf(Shape record) => string.Join(", ", record.Parts.Select(part => part.Name));
 

@@ -48,6 +48,17 @@ internal sealed class ShapePair(Shape stored, Shape own)
 internal sealed record BoundTable(
     StoredTable Stored, ShapePair Key, ShapePair Row, (TableIndex Index, Shape[] Columns)[] Indexes)
 {
+    public static BoundTable Of(TableCatalog catalog, StoredTable table, Shape ownRoot)
+    {
+        var stored = catalog.Root.Find(table.Name)!;
+        var own = ownRoot.Find(table.Name) ?? stored;
+        var indexes = catalog.Indexes.Where(index => index.Table == table.Name)
+            .Select(index => (index, index.Columns.Select(name => TableCatalog.ColumnOf(stored, name)!).ToArray()));
+        return new(table, Pair(0), Pair(1), [.. indexes]);
+
+        ShapePair Pair(int part) => new(stored.Parts[part] with { Name = table.Name }, own.Parts[part]);
+    }
+
     /// <summary>The JSON of a row with exactly the properties that the catalog has now.</summary>
     public ReadOnlyMemory<byte> Complete(TableRow row) =>
         row.Revision >= Stored.Revision ? row.Json : StoredJson.Complete(row.Json, Row.Stored, row.Revision);
@@ -57,28 +68,22 @@ internal sealed record BoundTable(
 internal sealed class CatalogBinding
 {
     private readonly Dictionary<string, BoundTable> _tables = [];
+    private readonly Dictionary<long, BoundTable> _byId = [];
     private readonly Dictionary<(MessageKind, string), ShapePair> _messages = [];
 
-    public CatalogBinding(TableCatalog catalog, TableSchema schema)
+    public CatalogBinding(TableCatalog catalog, TableSchema release)
     {
-        (Catalog, Schema) = (catalog, schema);
+        var schema = release.For(catalog);
+        (Catalog, Release, Schema) = (catalog, release, schema);
         (Declared, var differences) = CatalogMerge.Of(catalog, schema);
         (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
         WithOwnFacts = differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : catalog;
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
+        AddsChangedTypes = Fit == TableFit.Undeclared && Declared.HasChangedTypes && !catalog.HasChangedTypes;
         Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
         foreach (var table in catalog.Tables)
-        {
-            var stored = catalog.Root.Find(table.Name)!;
-            var own = schema.Root.Find(table.Name) ?? stored;
-            var indexes = catalog.Indexes.Where(index => index.Table == table.Name)
-                .Select(index => (index, index.Columns.Select(name => TableCatalog.ColumnOf(stored, name)!).ToArray()));
-            _tables[table.Name] = new(table, Pair(0), Pair(1), [.. indexes]);
-
-            ShapePair Pair(int part) => new(stored.Parts[part] with { Name = table.Name }, own.Parts[part]);
-        }
-
+            _byId[table.Id] = _tables[table.Name] = BoundTable.Of(catalog, table, schema.Root);
         foreach (var (kind, own) in Enum.GetValues<MessageKind>().SelectMany(_ => schema.Root.Parts, ValueTuple.Create))
         {
             var group = TableSchema.GroupOf(own);
@@ -89,6 +94,10 @@ internal sealed class CatalogBinding
 
     public TableCatalog Catalog { get; }
 
+    /// <summary>What the release declares, with all its stages.</summary>
+    public TableSchema Release { get; }
+
+    /// <summary>The stage that it declares to this catalog.</summary>
     public TableSchema Schema { get; }
 
     /// <summary>The catalog with the additions of this release.</summary>
@@ -101,6 +110,9 @@ internal sealed class CatalogBinding
 
     public TableFit Fit { get; }
 
+    /// <summary>Whether the additions of this release are the first that version 0.7.0 cannot read.</summary>
+    public bool AddsChangedTypes { get; }
+
     /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
     public string? Mismatch { get; }
 
@@ -109,6 +121,9 @@ internal sealed class CatalogBinding
 
     public BoundTable this[string table] => _tables[table];
 
+    /// <summary>The table of a row in <see cref="TableHead.Data"/>; null if it is hidden or gone.</summary>
+    public BoundTable? TableOf(Row row) => _byId.GetValueOrDefault(new CompactReader(row.Name).Number());
+
     /// <summary>The shapes of a message that this release handles.</summary>
     public ShapePair this[MessageKind kind, string name] => _messages[(kind, name)];
 
@@ -116,7 +131,7 @@ internal sealed class CatalogBinding
     public CatalogBinding After(Row[] rows, long position) =>
         CatalogFacts.After(Catalog, HasFacts, rows, position) is var next && ReferenceEquals(next, Catalog)
             ? this
-            : new(next, Schema);
+            : new(next, Release);
 
     /// <exception cref="CommandFailedException">This release must run no handler.</exception>
     public void CheckFits()

@@ -38,7 +38,8 @@ internal sealed class CatalogMerge
     public static (TableCatalog Next, ImmutableArray<CatalogDifference> Differences) Of(
         TableCatalog catalog, TableSchema schema)
     {
-        // A new group has nothing to drop or to fill.
+        // A new group has nothing to migrate, to drop or to fill.
+        schema = schema.For(catalog);
         var start = catalog.Revision > 0 ? catalog
             : catalog with { Version = schema.Newest, CompleteVersion = schema.Newest, Steps = schema.Steps };
         var merge = new CatalogMerge(start, schema);
@@ -111,8 +112,13 @@ internal sealed class CatalogMerge
         isKey |= _keys.Contains(path);
         if (stored.Kind == ShapeKind.EnumMember && stored.Type != own.Type)
             return Refuse(stored, new OtherFlags(path, stored, own));
-        if (!stored.HasTypeOf(own))
-            return Refuse(stored, new OtherType(path, stored, own, isKey));
+        if (!stored.HasTypeOf(own) && !Widenings.IsFormer(stored, own))
+        {
+            if (IsOfQuery(path) || IsInKey(path) || Widenings.Widened(stored, own) is not { } wider)
+                return Refuse(stored, new OtherType(path, stored, own, isKey));
+            (stored, _addsName) = (wider, true);
+        }
+
         if (IsAbstract(own) && !IsAbstract(stored))
             return Refuse(stored, new BecameAbstract(path, isKey));
         if (CatalogFacts.Renumbered(stored, own) is var (name, was, now))
@@ -136,6 +142,10 @@ internal sealed class CatalogMerge
         static IEnumerable<string> NamesOf(Shape record) => record.Parts.Select(part => part.Name);
     }
 
+    /// <summary>Whether a path is part of the key of a table, a map or a receipt. An index may be widened.</summary>
+    private bool IsInKey(string path) =>
+        path != Shape.WithoutKeyMarks(path) || _schema.OnceKeys.Any(key => TableCatalog.IsWithin(path, key));
+
     private List<Shape> MergeNamed(Shape stored, Shape own, string path, bool isKey)
     {
         var added = own.Parts.Where(part => stored.Find(part.Name, part.IsChoice) is null).ToList();
@@ -151,7 +161,7 @@ internal sealed class CatalogMerge
         _inAddedSubclasses.AddRange(
             added.Where(part => part.IsChoice).SelectMany(part => part.PartsIn(part.PathIn(path)))
                 .Where(one => own.Find(one.Part.Name) is null).Select(one => one.Path));
-        return [.. parts, .. added.Select(Added)];
+        return [.. parts, .. added.Select(part => part.AddedAt(Revision))];
     }
 
     /// <summary>Judges a stored name that the release lacks.</summary>
@@ -183,9 +193,6 @@ internal sealed class CatalogMerge
             ? part with { Default = json, DefaultSince = Revision }
             : Refuse(part, new RemovedWithoutDefault(path, part));
     }
-
-    private Shape Added(Shape shape) =>
-        shape with { Since = Revision, DefaultSince = Revision, Parts = [.. shape.Parts.Select(Added)] };
 
     /// <summary>No query is stored, so it may change in any way. The catalog only has its first defaults.</summary>
     private Shape Refuse(Shape stored, At difference)

@@ -52,6 +52,9 @@ internal static class RestoredCatalog
     {
         if (own.Revision == 0)
             return own;                         // it has no rows yet
+        // Before and after a migration, a table of one name is two different tables.
+        var others = shard.Root.Parts.RemoveAll(part => shard.MigrationOf(part.Name) != own.MigrationOf(part.Name));
+        shard = shard with { Root = shard.Root with { Parts = others } };
         if (shard.Version < own.Version)
             shard = shard.Activate(own.Version, StepsAfter(shard.Version, own));
         var next = CatalogMerge.Of(own, new(
@@ -77,8 +80,14 @@ internal static class RestoredCatalog
                 : row),
         }).WriteTo(target));
 
-    private static Shape Union(Shape own, Shape? other) => other is null || !own.HasTypeOf(other) ? own : own with
+    /// <summary>It takes a type that the shard has widened, so that the merge widens it here too.</summary>
+    private static Shape Union(Shape own, Shape? other) =>
+        other is null || !(own.HasTypeOf(other) || Widenings.IsFormer(other, own)) ? own : Joined(own, other);
+
+    private static Shape Joined(Shape own, Shape other) => own with
     {
+        Type = other.Type,
+        IsNullable = other.IsNullable,
         Default = own.Default ?? other.Default,
         Parts = own.Kind == ShapeKind.Collection
             ? [.. own.Parts.Zip(other.Parts, Union)]

@@ -182,6 +182,9 @@ internal static class StoredJson
     // The serializer ignores case, so it could take an unknown member for a known one.
     private static void RefuseOtherMembers(JsonElement value, Place place)
     {
+        if (place is { Stored.FormerTypes: > 0, Own: { } narrow } && !Widenings.Holds(narrow, value))
+            throw TableFailure.NeedsUpgrade(
+                $"{place.Path} has a value of the type {place.Stored}, which this node's release cannot hold");
         if (place.Own is { Kind: ShapeKind.Enum } own && value.ValueKind == JsonValueKind.String
             && value.GetString()! is var text && own.Find(text, isChoice: true) is null
             && !(own.Type == Shape.Flags && text.Split(", ").All(flag => own.Find(flag, isChoice: true) is not null)))
@@ -241,11 +244,11 @@ internal static class StoredJson
         }
     }
 
-    private static void Copy(Utf8JsonWriter to, JsonElement value) => to.WriteRawValue(BytesOf(value), true);
+    public static void Copy(Utf8JsonWriter to, JsonElement value) => to.WriteRawValue(BytesOf(value), true);
 
     private static ReadOnlySpan<byte> BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value);
 
-    private static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
+    public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {
         var bytes = new ArrayBufferWriter<byte>();
         using (var to = new Utf8JsonWriter(bytes, Writing))

@@ -17,7 +17,7 @@ internal sealed record StoredTable(string Name, long Id, long Revision)
 /// </summary>
 /// <param name="Revision">Grows with each change. Rows, timers, effects and receipts name the one they follow.</param>
 /// <param name="Version">The active version.</param>
-/// <param name="CompleteVersion">The version up to which all fills have ended.</param>
+/// <param name="CompleteVersion">The version up to which all fills and migrations have ended.</param>
 /// <param name="ActivatedAt">The revision of the last activation. No earlier release writes any more.</param>
 /// <param name="LastId">The highest id of a table or an index.</param>
 /// <param name="Root">See <see cref="TableSchema.Root"/>.</param>
@@ -35,6 +35,10 @@ internal sealed record TableCatalog(
     /// slips, which must not run again: the additions of a later release would lock out the running one.
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
+
+    /// <summary>Whether it has a migration or a widening, which version 0.7.0 cannot read.</summary>
+    public bool HasChangedTypes =>
+        Steps.Any(step => step.Kind == StepKind.Migrate) || Root.Flatten().Any(part => part.FormerTypes != 0);
 
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
@@ -62,7 +66,8 @@ internal sealed record TableCatalog(
 
     /// <summary>What decides the bytes of a property in an index. New enum members do not.</summary>
     public static string LayoutOf(Shape? column) => string.Join(
-        ' ', column?.Flatten().Where(part => !part.IsChoice).Select(part => $"{part.Name}:{part.Type}") ?? []);
+        ' ', column?.Flatten().Where(part => !part.IsChoice).Select(part => $"{part.Name}:{Widenings.SortedAs(part)}")
+            ?? []);
 
     /// <summary>The paths of a table's property in all forms of its rows.</summary>
     public IEnumerable<string> PathsOf(string table, string column) =>
@@ -70,6 +75,13 @@ internal sealed record TableCatalog(
 
     /// <summary>The same for all properties of an index.</summary>
     public IEnumerable<string> PathsOf(TableIndex index) => index.Columns.SelectMany(one => PathsOf(index.Table, one));
+
+    /// <summary>The last complete migration of a table that has changed the order of a list, or 0.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="list">See <see cref="TableStep.KeptLists"/>; null for any change.</param>
+    public int MigrationOf(string table, string? list = null) => Steps.LastOrDefault(step =>
+        step.Kind == StepKind.Migrate && step.Path == table && step.Version <= CompleteVersion
+        && (list is null || !step.KeptLists.Contains(list)))?.Version ?? 0;
 
     /// <summary>Whether a path names a property, or a part of it.</summary>
     public static bool IsWithin(string path, string property) =>
@@ -116,6 +128,25 @@ internal sealed record TableCatalog(
 
         Shape Without(Shape shape, string path) => WithParts(shape, shape.PartsIn(path)
             .Where(one => !dropped.Contains(one.Path)).Select(one => Without(one.Part, one.Path)));
+    }
+
+    /// <summary>The catalog after the switch of a version's migrations.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="steps">Its steps that migrate, as the release that has made the copy has them.</param>
+    /// <param name="hidden">A catalog with the new tables.</param>
+    public TableCatalog Switch(int version, List<TableStep> steps, TableCatalog hidden)
+    {
+        var replaced = steps.Select(step => step.Path).ToHashSet();
+        var kept = Root.Parts.Where(part => !replaced.Contains(part.Name));
+        return this with
+        {
+            Revision = Revision + 1,
+            CompleteVersion = version,
+            Root = Root with { Parts = [.. kept, .. hidden.Root.Parts] },
+            Tables = [.. Tables.Where(table => !replaced.Contains(table.Name)), .. hidden.Tables],
+            Indexes = [.. Indexes.Where(index => !replaced.Contains(index.Table)), .. hidden.Indexes],
+            Steps = [.. Steps.Select(step => steps.Find(step.Equals) ?? step)],
+        };
     }
 
     /// <summary>Returns the same shape if it has these parts already.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -23,8 +24,7 @@ internal sealed class TableRelease(Handlers handlers)
     // Each node, shard and repair creates a machine, and describing a type runs its constructors.
     private static readonly ConditionalWeakTable<JsonFormat, ConcurrentDictionary<Type, Shape>> Shapes = [];
 
-    private readonly List<Shape> _tables = [];
-    private readonly List<TableIndex> _indexes = [];
+    private readonly List<TableAccess> _tables = [], _formers = [];
     private readonly List<string> _unrelated = [];
     private readonly List<TableStep> _steps = [];
     private readonly Dictionary<string, object?> _firstDefaults = [];
@@ -40,11 +40,30 @@ internal sealed class TableRelease(Handlers handlers)
 
     public LocalTimes LocalTimes { get; } = new();
 
+    public DeclaredMigrations Migrations { get; } = new();
+
+    /// <summary>The tables that this release reads and writes when its steps up to a version are complete.</summary>
+    public IEnumerable<TableAccess> StoredAt(int completeVersion) => Migrations.StoredAt(completeVersion, _tables);
+
     /// <summary>The shape of a type in this release. It is thread-safe.</summary>
     public Shape ShapeOf(Type type) => Shapes.GetOrCreateValue(Format)
         .GetOrAdd(type, static (one, format) => new ShapeDescriber(format, isForCatalog: true).Of(one), Format);
 
-    public TableAccess AddTable(string name, Type key, Type row)
+    public TableAccess AddTable(string name, Type key, Type row) => Add(_tables, name, key, row);
+
+    /// <summary>Declares a table in the form that a migration replaces.</summary>
+    public TableAccess AddFormer(string name, Type key, Type row) => Add(_formers, name, key, row);
+
+    public void AddMigration(Migration migration)
+    {
+        handlers.CheckIsOpen();
+        Require(
+            _formers.Contains(migration.Source) && migration.Targets.All(_tables.Contains),
+            $"Migrate({migration.Version}, …) copies from a table of Former<…>(name) into tables of Table<…>(name)");
+        Migrations.Add(migration);
+    }
+
+    private TableAccess Add(List<TableAccess> all, string name, Type key, Type row)
     {
         handlers.CheckIsOpen();
         Require(
@@ -52,8 +71,8 @@ internal sealed class TableRelease(Handlers handlers)
                 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'),
             $"The name of the table '{name}' must have 1 to {MaxNameLength} ASCII letters, digits, '-' or '_'");
         Require(
-            !_tables.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)),
-            $"There is a table '{name}' already");
+            !all.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)),
+            all == _tables ? $"There is a table '{name}' already" : $"The table {name} has two migrations");
         var table = new Shape(
             name, ShapeKind.Collection, Shape.Map,
             [Checked(key, $"A key of {name}"), Checked(row, $"A row of {name}")]);
@@ -63,11 +82,10 @@ internal sealed class TableRelease(Handlers handlers)
             $"The rows of {name} are tuples whose elements a later release could swap unnoticed. Use a record");
         if (IndexedMembers.ProblemOf(row) is { } problem)
             throw new InvalidOperationException(problem);
-        var indexes = IndexedMembers.Of(row).ToDictionary(
-            index => index.Name, index => new TableIndex(name, [.. index.Members.Select(Indexed)], index.IsUnique));
-        _tables.Add(table);
-        _indexes.AddRange(indexes.Values);
-        return new TableAccess(this, table, key, row, indexes);
+        var indexes = IndexedMembers.Of(row).ToDictionary(index => index.Name, index =>
+            (new TableIndex(name, [.. index.Members.Select(Indexed)], index.IsUnique), index.Members));
+        all.Add(new TableAccess(this, table, key, row, indexes) { IsFormer = all == _formers });
+        return all[^1];
 
         string Indexed(StoredMember member) => ColumnOf(table, member) is { } column && IsKey(column)
             ? column.Name
@@ -118,32 +136,50 @@ internal sealed class TableRelease(Handlers handlers)
 
     /// <summary>The constructor has ended.</summary>
     /// <param name="oldest">See <see cref="TableSchema.Oldest"/>.</param>
-    public TableSchema Close(int oldest)
+    /// <param name="machine">The class of the state machine.</param>
+    public TableSchema Close(int oldest, Type machine)
     {
-        var root = TableCatalog.Empty.Root with { Parts = [.. _tables, .. handlers.All.Select(Describe)] };
-        var versions = _steps.Select(step => step.Version).Distinct().Order().ToList();
+        Shape[] messages = [.. handlers.All.Select(Describe)];
+        ImmutableArray<TableStep> steps = [.. _steps.Concat(Migrations.Steps()).OrderBy(step => step.Version)];
+        var versions = steps.Select(step => step.Version).Distinct().ToList();
         Require(
             versions.SequenceEqual(Enumerable.Range(oldest + 1, versions.Count)),
-            $"The versions of drops and fills must count up from {oldest + 1}. If you have deleted those of a version, "
-            + "write Succeeds(thatVersion)");
-        var paths = root.WithPaths().Select(part => part.Path).ToHashSet();
-        _tables.ForEach(CheckUniqueMarks);
+            $"The versions of migrations, drops and fills must count up from {oldest + 1}. If you have deleted those "
+            + "of a version, write Succeeds(thatVersion)");
+        Migrations.Check(_tables, _formers, _steps);
+        var schema = Migrations.Versions.Prepend(0).Aggregate(default(TableSchema), Stage)!;
+        var first = schema.At(0).Root.WithPaths().Select(part => part.Path).ToHashSet();
         foreach (var path in _unrelated)
             Require(
-                !paths.Contains(path),
+                !first.Contains(path),
                 $"Unrelated(\"{path}\") names what this release declares, so it would hide a rename. Remove the line");
         foreach (var step in _steps.Where(step => step.Kind == StepKind.Drop))
             Require(
-                !paths.Contains(step.Path),
+                !first.Contains(step.Path),
                 $"{step} names what this release still declares. Remove that. To use the name again, activate the drop "
                 + $"first, and then replace its line with Succeeds({step.Version})");
-        return new(
-            root, [.. _indexes],
-            [.. OnceKeys.Select(once => $"{TableSchema.NameOf(MessageKind.Command, once.Key)}.{once.Value.Property}")],
-            [.. _unrelated.Select(Shape.WithoutKeyMarks)], oldest, [.. _steps.OrderBy(step => step.Version)])
+        Migrations.Close(schema, machine);
+        return schema;
+
+        TableSchema Stage(TableSchema? earlier, int begins)
         {
-            FirstDefaults = FirstDefaults.Of(_firstDefaults, root, Format),
-        };
+            var tables = StoredAt(begins).ToList();
+            tables.ForEach(table => CheckUniqueMarks(table.Shape));
+            var root = TableCatalog.Empty.Root with { Parts = [.. tables.Select(table => table.Shape), .. messages] };
+            // A line for a table with a migration may be meant for its other form.
+            var lines = _firstDefaults.Where(line => root.WithPaths().Any(part => part.Path == line.Key)
+                || !_tables.Concat(_formers).Any(table =>
+                    table.Shape.WithPaths(table.Name).Any(part => part.Path == line.Key)));
+            return new(
+                root, [.. tables.SelectMany(table => table.Indexes.Select(one => one.Index))],
+                [.. OnceKeys.Select(one => $"{TableSchema.NameOf(MessageKind.Command, one.Key)}.{one.Value.Property}")],
+                [.. _unrelated.Select(Shape.WithoutKeyMarks)], oldest, steps)
+            {
+                FirstDefaults = FirstDefaults.Of(lines.ToDictionary(), root, Format),
+                Earlier = earlier,
+                Begins = begins,
+            };
+        }
     }
 
     private static void Require(bool holds, string problem)
@@ -210,7 +246,7 @@ internal sealed class TableRelease(Handlers handlers)
     /// <summary>A unique index must never be ignored. Another table's row may be copied into this one.</summary>
     private void CheckUniqueMarks(Shape table)
     {
-        var rows = _tables.Select(one => one.Parts[1].Source!).ToList();
+        var rows = _tables.Concat(_formers).Select(one => one.RowType).ToList();
         foreach (var type in RecordsIn(table))
         {
             var own = table.Parts[1].Source!;

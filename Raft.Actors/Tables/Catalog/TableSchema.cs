@@ -8,6 +8,9 @@ internal enum StepKind : byte
 {
     Drop = 0,
     Fill = 1,
+
+    /// <summary>A migration replaces, removes or creates the table. Version 0.7.0 cannot read it.</summary>
+    Migrate = 2,
 }
 
 /// <summary>A change that waits for the activation of a version.</summary>
@@ -17,14 +20,26 @@ internal enum StepKind : byte
 /// <param name="Meanwhile">The type and the default for a dropped property that has none; or null.</param>
 internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape? Meanwhile = null)
 {
-    public static TableStep Read(ref CompactReader from) => new(
-        (int)from.Number(), (StepKind)from.UpTo((byte)StepKind.Fill), from.Text(),
-        from.Flag() ? Shape.Read(ref from) : null);
+    /// <summary>
+    /// For a migration: the orders of rows that stay the same, so that their page tokens do too. Each is the columns of
+    /// an index with commas, or empty for the key.
+    /// </summary>
+    public ImmutableArray<string> KeptLists { get; init; } = [];
+
+    public static TableStep Read(ref CompactReader from)
+    {
+        var step = new TableStep(
+            (int)from.Number(), (StepKind)from.UpTo((byte)StepKind.Migrate), from.Text(),
+            from.Flag() ? Shape.Read(ref from) : null);
+        return step.Kind == StepKind.Migrate ? step with { KeptLists = from.Texts() } : step;
+    }
 
     public void WriteTo(CompactWriter to)
     {
         to.Number(Version).Byte((byte)Kind).Text(Path).Flag(Meanwhile is not null);
         Meanwhile?.WriteTo(to);
+        if (Kind == StepKind.Migrate)
+            to.Texts(KeptLists);
     }
 
     /// <summary>A later release may edit <see cref="Meanwhile"/>, and it is still the same step.</summary>
@@ -64,6 +79,9 @@ internal sealed record TableSchema(
     Shape Root, ImmutableArray<TableIndex> Indexes, ImmutableArray<string> OnceKeys, ImmutableArray<string> Unrelated,
     int Oldest, ImmutableArray<TableStep> Steps)
 {
+    /// <summary>The most versions with migrations in one release, and one more.</summary>
+    public const int MaxStages = 33;
+
     private const byte Format = 1;
 
     /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
@@ -72,6 +90,20 @@ internal sealed record TableSchema(
     /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>
     public Shape DeclaredRoot => FirstDefaults.AppliedTo(Root);
 
+    /// <summary>
+    /// What the release declares until its last migration has switched, or null without one. That has the old tables.
+    /// </summary>
+    public TableSchema? Earlier { get; init; }
+
+    /// <summary>The version of that migration, or 0.</summary>
+    public int Begins { get; init; }
+
+    /// <summary>For tests: whether a new group begins before the release's steps. This is not sent.</summary>
+    public bool FoundsAtOldest { get; init; }
+
+    /// <summary>This schema and the earlier ones.</summary>
+    public IEnumerable<TableSchema> Stages => Earlier?.Stages.Prepend(this) ?? [this];
+
     public int Newest => Steps.IsEmpty ? Oldest : Steps[^1].Version;
 
     /// <summary>See <see cref="TableEngine.StepsHash"/>. Nodes of all versions compare it, so it is frozen.</summary>
@@ -79,8 +111,21 @@ internal sealed record TableSchema(
     {
         var steps = Steps.Select(step => FormattableString.Invariant($"{step.Kind}({step.Version}, \"{step.Path}\")"));
         var declared = Indexes.Select(index => index.Name).Append(string.Join(' ', steps));
-        return 1 + (int)(FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) >> 34);
+        return 1 + (int)((FieldHash.Sum(declared, name => FieldHash.Empty.And(name).Value) + HashOfMigrated()) >> 34);
     }
+
+    /// <summary>A hash of the tables that migrations create, or 0.</summary>
+    public ulong HashOfMigrated() => FieldHash.Sum(
+        Steps.Where(step => step.Kind == StepKind.Migrate).Select(step => DeclaredRoot.Find(step.Path)).OfType<Shape>(),
+        table => FieldHash.Empty.And(table.WriteTo(new CompactWriter()).Written.Span).Value);
+
+    /// <summary>What the release declares when its steps up to a version are complete.</summary>
+    public TableSchema At(int completeVersion) => completeVersion < Begins ? Earlier!.At(completeVersion) : this;
+
+    /// <summary>What it declares to a catalog. A new group has nothing to migrate.</summary>
+    public TableSchema For(TableCatalog catalog) => catalog.Revision > 0 ? At(catalog.CompleteVersion)
+        : FoundsAtOldest ? At(Oldest) with { Steps = [], FoundsAtOldest = false }
+        : this;
 
     public static string NameOf(MessageKind kind, string name) =>
         (kind == MessageKind.Command ? "command:" : kind == MessageKind.Query ? "query:" : "effect:") + name;
@@ -91,21 +136,34 @@ internal sealed record TableSchema(
     /// <summary>Returns null unless the bytes are a sound schema of this format.</summary>
     public static TableSchema? Read(ReadOnlyMemory<byte> bytes)
     {
-        var from = new CompactReader(bytes);
-        if (from.Byte() != Format)
-            return null;
-        var schema = new TableSchema(
-            Shape.Read(ref from), from.List(TableIndex.Read), from.Texts(), from.Texts(), (int)from.Number(),
-            from.List(TableStep.Read));
-        return from.Complete && schema.IsSound() ? schema : null;
+        var (from, schema) = (new CompactReader(bytes), default(TableSchema));
+        do
+        {
+            var begins = schema is null ? 0 : (int)from.Number();
+            if (from.Byte() != Format || begins < schema?.Begins + 1 || schema?.Stages.Count() >= MaxStages)
+                return null;
+            schema = new TableSchema(
+                Shape.Read(ref from), from.List(TableIndex.Read), from.Texts(), from.Texts(), (int)from.Number(),
+                from.List(TableStep.Read))
+            {
+                Earlier = schema,
+                Begins = begins,
+            };
+        }
+        while (!from.Complete && !from.Broken);
+        return from.Complete && schema.Stages.All(stage => stage.IsSound()) ? schema : null;
     }
 
-    public ReadOnlyMemory<byte> Write() => DeclaredRoot.WriteTo(new CompactWriter().Byte(Format))
-        .List(Indexes, (to, index) => index.WriteTo(to)).Texts(OnceKeys).Texts(Unrelated).Number(Oldest)
-        .List(Steps, (to, step) => step.WriteTo(to)).Written;
+    /// <summary>The stages follow each other, the earliest first. Version 0.7.0 reads only a single one.</summary>
+    public ReadOnlyMemory<byte> Write() => WriteTo(new CompactWriter()).Written;
 
-    // Every node would fail on a catalog that breaks these rules.
-    private bool IsSound() => Root.HasTypeOf(TableCatalog.Empty.Root) && !Root.Parts.Any(part => part.IsChoice)
+    private CompactWriter WriteTo(CompactWriter to) => DeclaredRoot
+        .WriteTo((Earlier?.WriteTo(to).Number(Begins) ?? to).Byte(Format))
+        .List(Indexes, (rest, index) => index.WriteTo(rest)).Texts(OnceKeys).Texts(Unrelated).Number(Oldest)
+        .List(Steps, (rest, step) => step.WriteTo(rest));
+
+    /// <summary>Every node would fail on a catalog that breaks these rules.</summary>
+    public bool IsSound() => Root.HasTypeOf(TableCatalog.Empty.Root) && !Root.Parts.Any(part => part.IsChoice)
         && Root.Flatten().All(shape => shape.Kind == ShapeKind.Collection
             ? shape.Parts.Length == (shape.Type == Shape.Map ? 2 : 1)
             : shape.Parts.DistinctBy(part => (part.Name, part.IsChoice)).Count() == shape.Parts.Length)

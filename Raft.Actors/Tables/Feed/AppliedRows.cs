@@ -8,8 +8,8 @@ namespace Raft.Actors.Machines;
 /// them into objects on its own thread.
 /// </summary>
 /// <param name="binding">The catalog after that result.</param>
-/// <param name="format">The JSON of this release.</param>
-internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : IFeedStep
+/// <param name="release">This release.</param>
+internal sealed class AppliedRows(CatalogBinding binding, TableRelease release) : IFeedStep
 {
     /// <summary>About the memory of the objects around a row, and around a result.</summary>
     private const int RowOverhead = 160, ResultOverhead = 400;
@@ -18,19 +18,25 @@ internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : I
 
     public long Bytes { get; private set; } = ResultOverhead + TableResult.SharedBytes;
 
-    bool IFeedStep.HasChange => _rows.Count > 0;
+    /// <summary>Whether a migration has replaced tables, so that a reader has to load them again.</summary>
+    public bool HasSwitched { get; init; }
+
+    bool IFeedStep.HasChange => _rows.Count > 0 || HasSwitched;
 
     bool IFeedStep.KeepsState => false;
 
     long IFeedStep.AllocatedBytes => 0;
 
     // A release must not read rows by a catalog that has not accepted it.
-    RaftChange<object> IFeedStep.ItemAt(long index, bool follows) =>
-        new(index, new RaftTableChange(index, follows && binding.Fit == TableFit.Fits ? this : null), null, null);
+    RaftChange<object> IFeedStep.ItemAt(long index, bool follows) => new(
+        index, new RaftTableChange(index, follows && !HasSwitched && binding.Fit == TableFit.Fits ? this : null), null,
+        null);
 
     /// <summary>Notes a change. A deletion has only the sortable bytes of its key, so it needs the old row.</summary>
     public void Add(Row row, bool isRemoved)
     {
+        if (binding.TableOf(row) is null)
+            return;
         _rows.Add((row, isRemoved));
         // An old row may share its bytes with the other rows of its result.
         var value = isRemoved && MemoryMarshal.TryGetArray(row.Value, out var part) ? part.Array : row.Value;
@@ -39,30 +45,36 @@ internal sealed class AppliedRows(CatalogBinding binding, JsonFormat format) : I
 
     public List<RaftRowChange<TKey, TRow>> Of<TKey, TRow>(string table)
     {
-        if (binding.Schema.Root.Find(table) is not { Kind: ShapeKind.Collection, Parts: [var key, var value] }
-            || (key.Source, value.Source) != (typeof(TKey), typeof(TRow)))
+        if (release.StoredAt(int.MaxValue).FirstOrDefault(one => one.Name == table) is not { } own
+            || (own.Shape.Parts[0].Source, own.RowType) != (typeof(TKey), typeof(TRow)))
             throw new ArgumentException(
                 $"This release has no Table<{TypeNames.Show(typeof(TKey))}, {TypeNames.Show(typeof(TRow))}>"
                 + $"(\"{table}\")", nameof(table));
+        // Until its switch, a table without back has no rows in this form, whatever an earlier release writes.
+        var isPending = own.MigratesAt > binding.Catalog.CompleteVersion;
+        if (isPending && own.Converter is null)
+            return [];
         using var culture = InvariantScope.Begin();
-        var bound = binding[table];
+        var (bound, converter) = (binding[table], isPending ? own.Converter : null);
         return
         [
             .. from change in _rows
                where change.Row.Name.Span.StartsWith(bound.Stored.Prefix)
                let row = TableRow.Of(change.Row)
                select new RaftRowChange<TKey, TRow>(
-                   Read<TKey>(row.Key, bound.Key), Read<TRow>(bound.Complete(row), bound.Row), change.IsRemoved),
+                   (TKey)Read(row.Key, bound.Key, typeof(TKey), null),
+                   (TRow)Read(bound.Complete(row), bound.Row, (converter?.Former ?? own).RowType, converter),
+                   change.IsRemoved),
         ];
     }
 
-    private T Read<T>(ReadOnlyMemory<byte> json, ShapePair shapes)
+    private object Read(ReadOnlyMemory<byte> json, ShapePair shapes, Type type, RowConverter? converter)
     {
         try
         {
-            var (value, problem) =
-                format.Read("", shapes.KnowsAll ? json : StoredJson.Project(json, shapes).Json, typeof(T));
-            return (T)(value ?? throw Unreadable(problem));
+            var (value, problem) = release.Format.Read(
+                "", shapes.KnowsAll ? json : StoredJson.Project(json, shapes).Json, type);
+            return value is null ? throw Unreadable(problem) : converter?.Convert(value) ?? value;
         }
         catch (CommandFailedException unknown)
         {

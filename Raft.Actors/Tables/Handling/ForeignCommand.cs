@@ -42,21 +42,18 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
         {
             if (tables.Rows.Find(row, before) is not { } replaced)
                 continue;
-            var table = TableOf(tables, row);
+            var table = tables.Binding.TableOf(row)!;
             var old = table.Complete(TableRow.Of(replaced));
             if (Ignored is not null && !table.Row.KnowsAll && StoredJson.Project(old, table.Row).Hidden is { } hidden)
                 throw tables.Fail(TableFailure.NeedsUpgrade(
                     $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
                     + $"of {hidden}"));
             if (Assumed.Count > 0 && Erased(old, TableRow.Of(row).Json, table.Row) is { } erased)
-                throw tables.BlameSender(
+                throw tables.RefuseOnAllNodes(
                     $"the sender's release does not know {erased}, so the command would erase its stored value. Send "
                     + "it from a process whose release has that property");
         }
     }
-
-    private static BoundTable TableOf(TableTransaction tables, Row row) =>
-        tables.Binding[tables.Catalog.Tables.First(table => row.Name.Span.StartsWith(table.Prefix)).Name];
 
     private static IEnumerable<(JsonElement Value, ShapePlace Record, ShapePlace Variant)> RecordsIn(
         ReadOnlyMemory<byte> json, ShapePair shapes) =>

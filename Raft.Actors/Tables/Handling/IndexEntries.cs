@@ -60,8 +60,8 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     /// <summary>A release that lacks one of the properties has not chosen its value, so another may succeed.</summary>
     private CommandFailedException Refusal(TableIndex index, Shape[] columns, string problem)
     {
-        var (own, reason) =
-            (tables.Binding.Schema.Root.Find(index.Table), $"the index {index.Name} refuses the row: {problem}");
+        var own = new Shape("", ShapeKind.Collection, Shape.Map, [table.Key.Own, table.Row.Own]);
+        var reason = $"the index {index.Name} refuses the row: {problem}";
         var lacking = columns.FirstOrDefault(one => PartsOf(one) != PartsOf(TableCatalog.ColumnOf(own, one.Name)));
         return lacking is not null
             ? TableFailure.NeedsUpgrade(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 
 namespace Raft.Actors.Machines;
@@ -8,10 +9,10 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class LocalTimes
 {
-    private readonly HashSet<string> _found = [];
+    private readonly ConcurrentDictionary<string, bool> _found = [];
 
     /// <summary>The warnings that the node has yet to log. Each property gets one.</summary>
-    public Queue<string> Warnings { get; } = new();
+    public ConcurrentQueue<string> Warnings { get; } = new();
 
     public static bool CanOccurIn(Shape shape) => shape.Flatten().Any(IsTime);
 
@@ -31,7 +32,7 @@ internal sealed class LocalTimes
         switch (shape.Kind, value.ValueKind)
         {
             case (ShapeKind.Atom, JsonValueKind.String) when IsTime(shape):
-                if (KeyBytes.Read<DateTime>(value).Kind == DateTimeKind.Local && _found.Add(path))
+                if (KeyBytes.Read<DateTime>(value).Kind == DateTimeKind.Local && _found.TryAdd(path, true))
                     Warnings.Enqueue(
                         $"A handler has stored a local DateTime in {path}. It is stored without its offset, so it is "
                         + "another instant on a node in another time zone, and ambiguous when the clocks go back. "

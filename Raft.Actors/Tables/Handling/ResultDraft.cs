@@ -35,7 +35,9 @@ internal sealed class ResultDraft(
         }
 
         tables.Rows.ThrowIfDiskFailed();
-        if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSenderBehind)
+        if (result.Rows.Length > 0 && tables.Binding != tables.Before.Binding && tables.Catalog.HasChangedTypes)
+            leader.NeedsLevel(FeatureLevel.Migrations);
+        if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSameOnAllNodes)
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
         return (result, thrown is CommandFailedException ? null : thrown);
     }

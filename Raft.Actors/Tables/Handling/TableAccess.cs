@@ -11,7 +11,8 @@ namespace Raft.Actors.Machines;
 /// <param name="rowType">The type of its rows.</param>
 /// <param name="indexes">Its indexes, by <see cref="DeclaredIndex.Name"/>.</param>
 internal sealed class TableAccess(
-    TableRelease release, Shape shape, Type keyType, Type rowType, Dictionary<string, TableIndex> indexes)
+    TableRelease release, Shape shape, Type keyType, Type rowType,
+    Dictionary<string, (TableIndex Index, StoredMember[] Members)> indexes)
 {
     private readonly bool _hasEnumKey = KeyOrder.HasEnum(keyType);
     private readonly string _keyPath = $"{shape.Name}[key]";
@@ -23,30 +24,60 @@ internal sealed class TableAccess(
 
     public Type RowType => rowType;
 
+    public IReadOnlyCollection<(TableIndex Index, StoredMember[] Members)> Indexes => indexes.Values;
+
+    /// <summary>Whether this is the form that a migration replaces.</summary>
+    public bool IsFormer { get; init; }
+
+    /// <summary>The version whose migration creates this form or ends it, or 0 if handlers can always use it.</summary>
+    public int MigratesAt { get; set; }
+
+    /// <summary>Stands between this form and the stored one until that migration has switched; or null.</summary>
+    public RowConverter? Converter { get; set; }
+
     /// <summary>The transaction of the handler that runs on this thread.</summary>
     public TableTransaction Current => TableScope.TablesOf(release.Handlers)
         ?? throw new InvalidOperationException(
             $"Only the handler of a command or a query can use the table {Name}, and only on its own thread. Put what "
             + "an effect needs into its record");
 
-    public long Count() => Current.SizeOf(Current.Binding[Name].Stored).Rows;
+    /// <summary>The stored table that has the rows now.</summary>
+    public BoundTable BoundIn(TableTransaction tables)
+    {
+        var isPending = MigratesAt > tables.Catalog.CompleteVersion && Converter is null;
+        if (isPending && tables.Copying is { } call && call.Version == MigratesAt)
+            return IsFormer ? tables.Binding[Name] : call.Hidden[Name];
+        if (IsFormer && MigratesAt > 0)
+            throw new InvalidOperationException($"Only a migration of version {MigratesAt} can read the Former {Name}");
+        return !isPending ? tables.Binding[Name] : throw tables.Fail(TableFailure.NotNow(
+            $"the table {Name} waits for the migration of version {MigratesAt}"
+            + (tables.Catalog.Version < MigratesAt ? ". Finish the rollout, and run raft activate" : "")));
+    }
 
-    public bool Contains(object key) => Find(Current, key).Old is not null;
+    public long Count() => Current.SizeOf(BoundIn(Current).Stored).Rows;
 
-    public object? Get(object key) => Find(Current, key).Old is { } found ? RowIn(Current, found) : null;
+    public bool Contains(object key) => Look(Current, key).Old is not null;
+
+    public object? Get(object key) => Look(Current, key).Old is { } found ? RowIn(Current, found) : null;
 
     public void Set(object key, object row)
     {
         ArgumentNullException.ThrowIfNull(row);
         var tables = ToChange();
         var ((name, old), json) = (Find(tables, key), release.Format.WriteValue(key, keyType));
-        if (name.Name.Length - tables.Binding[Name].Stored.Prefix.Length > TableLimits.KeyBytes)
+        if (name.Name.Length - BoundIn(tables).Stored.Prefix.Length > TableLimits.KeyBytes)
             throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
             throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
         _localTimes?.Check(json, shape.Parts[0], _keyPath);
-        Write(tables, name, json, old, row);
-        tables.Writes(shape);
+        if (old is not null && tables.Copying?.Seen.Contains(name) == false)
+            throw tables.Fail(new(
+                $"its migration gives the key {key} to a second row of {Name}. To combine the two, read that row "
+                + "first"));
+        var converter = ConverterIn(tables);
+        var stored = converter?.Former ?? this;
+        stored.Store(tables, BoundIn(tables), name, json, old, converter?.Back(tables, old, row) ?? row);
+        tables.Writes(stored.Shape);
 
         UnfilledIn(tables)?.Add(this, name, old);
     }
@@ -56,7 +87,7 @@ internal sealed class TableAccess(
         var tables = ToChange();
         if (Find(tables, key) is not (var name, { } old))
             return false;
-        var table = tables.Binding[Name];
+        var table = BoundIn(tables);
         if (!table.Row.KnowsAll)
             Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
         tables.Replace(table, name, old, null);
@@ -66,11 +97,15 @@ internal sealed class TableAccess(
 
     public TableScan Seek(LambdaExpression[] property)
     {
-        var (tables, table) = (Current, Current.Binding[Name]);
+        var (tables, table) = (Current, BoundIn(Current));
         if (property.Length == 0)
             return new(this, tables, table.Stored.Prefix, []);
-        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property))
+        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property)).Index
             ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property), nameof(property));
+        if (ConverterIn(tables)?.Shares(wanted) == false)
+            throw tables.Fail(TableFailure.NotNow(
+                $"the index {wanted.Name} exists only when the migration of version {MigratesAt} is activated and "
+                + "complete"));
 
         // An index that becomes unique is built anew, and the old one has the same order.
         var index = table.Indexes.Select(one => one.Index).Where(one => one.Columns.SequenceEqual(wanted.Columns))
@@ -90,11 +125,14 @@ internal sealed class TableAccess(
         WriteBound(new CompactWriter(), bound, own, values).Written.Span;
 
     public object KeyIn(TableTransaction tables, Row row) =>
-        Read(tables, TableRow.Of(row).Key, tables.Binding[Name].Key, keyType);
+        Read(tables, TableRow.Of(row).Key, BoundIn(tables).Key, keyType);
 
     public object RowIn(TableTransaction tables, Row row)
     {
-        var table = tables.Binding[Name];
+        if (ConverterIn(tables) is { } converter)
+            return converter.Read(tables, row);
+        var table = BoundIn(tables);
+        tables.Copying?.Seen.Add(row);
         UnfilledIn(tables)?.Read(this, row);
         return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
     }
@@ -116,7 +154,7 @@ internal sealed class TableAccess(
                     + $"the value from other properties. For a random value, return row.{fill.Column} ?? …, and to "
                     + $"leave the rows as they are, return row.{fill.Column}"));
             if (MayFill(tables, old, fill))
-                Write(tables, old, TableRow.Of(old).Key, old, row);
+                Store(tables, BoundIn(tables), old, TableRow.Of(old).Key, old, row);
             else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))
                 throw tables.Fail(new(
                     $"{Name}.{fill.Column} has another value than its fill computes. To keep such values, return them "
@@ -137,6 +175,22 @@ internal sealed class TableAccess(
         JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
     }
 
+    /// <summary>Why this form cannot hold a stored row as it is, or null. It reads nothing else.</summary>
+    public string? ProblemOf(TableTransaction tables, BoundTable table, Row row)
+    {
+        try
+        {
+            using var culture = InvariantScope.Begin();
+            Read(tables, TableRow.Of(row).Key, table.Key, keyType);
+            release.Format.WriteValue(Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType), rowType);
+            return null;
+        }
+        catch (Exception wrong) when (wrong is not OutOfMemoryException)
+        {
+            return wrong.Message;
+        }
+    }
+
     public bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
         tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
 
@@ -154,7 +208,7 @@ internal sealed class TableAccess(
     }
 
     /// <summary>Refuses a null where none is declared, unless another release has stored one in this row.</summary>
-    private byte[] JsonOf(TableTransaction tables, Row? old, object row)
+    private byte[] JsonOf(TableTransaction tables, BoundTable table, Row? old, object row)
     {
         try
         {
@@ -162,7 +216,8 @@ internal sealed class TableAccess(
         }
         catch (ArgumentException) when (old is not null)
         {
-            return release.Format.WriteValue(row, rowType, refusesNull: !HasUndeclaredNull(RowIn(tables, old)));
+            var before = Read(tables, table.Complete(TableRow.Of(old)), table.Row, rowType);
+            return release.Format.WriteValue(row, rowType, refusesNull: !HasUndeclaredNull(before));
         }
     }
 
@@ -201,14 +256,29 @@ internal sealed class TableAccess(
     private TableTransaction ToChange()
     {
         var tables = Current;
-        HandlerScope.ToChange(release.Handlers);
+        if (tables.Copying is null)
+            HandlerScope.ToChange(release.Handlers);
+        if (tables.Copying?.Targets.Contains(this) == false || IsFormer)
+            throw new InvalidOperationException(
+                "A migration can change only the tables in its argument into, and nothing can change a Former. "
+                + $"This code changes {Name}");
         return tables;
+    }
+
+    private RowConverter? ConverterIn(TableTransaction tables) =>
+        Converter is not null && tables.Catalog.CompleteVersion < MigratesAt ? Converter : null;
+
+    private (Row Key, Row? Old) Look(TableTransaction tables, object key)
+    {
+        var found = Find(tables, key);
+        tables.Copying?.Seen.Add(found.Key);
+        return found;
     }
 
     private (Row Key, Row? Old) Find(TableTransaction tables, object key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var table = tables.Binding[Name];
+        var table = BoundIn(tables);
         var name = new CompactWriter(24).Raw(table.Stored.Prefix);
         if (name.UsualKey(key, table.Key.Stored) is null)
             name.Key(StoredJson.Parse(release.Format.WriteValue(key, keyType)), table.Key.Stored);
@@ -224,10 +294,12 @@ internal sealed class TableAccess(
             ?? throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
     }
 
-    private void Write(TableTransaction tables, Row name, ReadOnlyMemory<byte> key, Row? old, object row)
+    /// <summary>Writes a row of this form, in place of an old one or of none.</summary>
+    public void Store(
+        TableTransaction tables, BoundTable table, Row name, ReadOnlyMemory<byte> key, Row? old, object row)
     {
-        var (table, format) = (tables.Binding[Name], release.Format);
-        ReadOnlyMemory<byte> json = JsonOf(tables, old, row);
+        var format = release.Format;
+        ReadOnlyMemory<byte> json = JsonOf(tables, table, old, row);
         _localTimes?.Check(json, shape.Parts[1], Name);
         try
         {

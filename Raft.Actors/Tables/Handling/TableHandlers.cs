@@ -17,13 +17,16 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
 
     public override EntryStep Applied => _step;
 
-    public override IFeedStep Shown => _rows ??= new(applied(), release.Format);
+    public override IFeedStep Shown => _rows ??= new(applied(), release);
 
     private TypedBytes Bytes => Handlers.Bytes;
 
     /// <summary>The records that rows can contain.</summary>
     private HashSet<Type> RowRecords => field ??=
-        [.. schema.Root.Parts.Where(part => TableSchema.GroupOf(part).Length == 0).SelectMany(RecordsIn)];
+    [
+        .. schema.Stages.SelectMany(stage => stage.Root.Parts).Where(part => TableSchema.GroupOf(part).Length == 0)
+            .SelectMany(RecordsIn),
+    ];
 
     /// <summary>The names in the catalog of the messages that can contain such a record.</summary>
     private HashSet<string> WithRows => field ??=
@@ -45,13 +48,15 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
                 ?? throw new CommandFailedException("the bytes are no command of a RaftTableMachine");
             var reply = RunOnce(scope, message, entry.Cause, savepoint);
             var work = scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0);
-            tables.CheckSize(reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf));
+            var otherBytes = reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf);
+            tables.CheckSize(otherBytes);
             TableGrowth.Check(tables, savepoint, work);
+            MigrationCopy.In(release, tables)?.Follow(otherBytes);
             return new EntryStep(work) { CommandBytes = entry.Command, ReplyBytes = reply };
         }
         catch
         {
-            if (tables is { Obstacle: { TooOld: not null } unknown, IsSenderBehind: false } && AwaitsHandover())
+            if (tables is { Obstacle: { TooOld: not null } unknown, IsSameOnAllNodes: false } && AwaitsHandover())
                 tables.Postpone($"{unknown.Message}, so another node takes the lead");
 
             // The handler may have turned the real cause into an exception of its own.

@@ -97,7 +97,7 @@ internal sealed record TableScan
     {
         var row = _columns.IsEmpty
             ? position
-            : IndexEntries.RowOf(position, _tables.Binding[_table.Name], _tables.Rows, _asOf);
+            : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables.Rows, _asOf);
         _tables.Charge(row);
         return new((TKey)_table.KeyIn(_tables, row), (TRow)_table.RowIn(_tables, row));
     }
@@ -157,8 +157,12 @@ internal sealed record TableScan
         yield return (low, High);
     }
 
+    /// <summary>A position from before a migration that has changed the order means something else after it.</summary>
     private uint ChecksumOf(ReadOnlySpan<byte> position) => Crc32C.Of(
     [
+        .. _tables.Catalog.MigrationOf(_table.Name, string.Join(',', _columns)) is > 0 and var version
+            ? new CompactWriter().Number(version).Written.Span
+            : [],
         .. Encoding.UTF8.GetBytes($"{_table.Name}:{string.Join(',', _columns)}:{(IsDescending ? '-' : '+')}"),
         .. new CompactWriter().Blob(List.AsSpan(_id.Length)).Raw(position).Written.Span,
     ]);

@@ -41,8 +41,11 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
     public CommandFailedException? Obstacle { get; private set; }
 
-    /// <summary>Whether that is a lack of the sender's release, which no other leader could make up for.</summary>
-    public bool IsSenderBehind { get; private set; }
+    /// <summary>Whether any other leader would meet it too.</summary>
+    public bool IsSameOnAllNodes { get; private set; }
+
+    /// <summary>The function of a migration that is running, or null.</summary>
+    public CopyCall? Copying { get; set; }
 
     /// <summary>What the present handler has read and set during a fill, or null.</summary>
     public UnfilledRows? Unfilled { get; set; }
@@ -67,10 +70,10 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
     public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
 
-    /// <summary>The same for a command whose sender needs another release.</summary>
-    public CommandFailedException BlameSender(string reason)
+    /// <summary>The same for a request that needs another release of its sender, or the end of a migration.</summary>
+    public CommandFailedException RefuseOnAllNodes(string reason)
     {
-        IsSenderBehind = true;
+        IsSameOnAllNodes |= Obstacle is null;
         return Fail(TableFailure.NeedsUpgrade(reason));
     }
 
@@ -151,12 +154,12 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     }
 
     /// <summary>Replaces the catalog. New indexes begin their builds, and what is gone is erased.</summary>
-    public void SetCatalog(TableCatalog next)
+    public void SetCatalog(TableCatalog next, bool hasBuiltIndexes = false)
     {
         var old = Catalog;
         if (ReferenceEquals(old, next))
             return;
-        Binding = new(next, Binding.Schema);
+        Binding = new(next, Binding.Release);
         if (next.Revision != old.Revision)
             rows.Put(MetaRows.Key(MetaKind.Catalog).With(next.Write()));
         if (CatalogFacts.RowOf(next) is { } facts)
@@ -168,7 +171,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
             .. tables.Select(table => new TableJob(JobKind.EraseTable, table.Id, table.Name)),
             .. Only(old, next).Select(index => new TableJob(JobKind.EraseIndex, index.Id, index.Name)),
         ];
-        var builds = Only(next, old).Where(index => SizeOf(Binding[index.Table].Stored).Rows > 0)
+        var builds = Only(next, old).Where(index => !hasBuiltIndexes && SizeOf(Binding[index.Table].Stored).Rows > 0)
             .Select(index => new TableJob(JobKind.Build, index.Id, index.Name));
         SetJobs([.. Jobs.Where(job => !erasures.Exists(gone => gone.Id == job.Id)), .. builds, .. erasures]);
         if (rows.Changes.Bytes > MaxResultBytes)

@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The tables, commands, effects, properties, enum members and subclasses that a release knows, each as a hash of its
-/// path. Queries do not count, because any node answers them.
+/// The tables, commands, effects, properties, enum members, subclasses and wide types that a release knows, each as a
+/// hash of its path. Queries do not count, because any node answers them.
 /// <para>
 /// A follower reports them with each reply, so the report is short: the sum of all hashes, and the low half of each
 /// hash that the catalog has and the release lacks. The leader subtracts those from its own catalog, and believes the
@@ -71,6 +71,7 @@ internal sealed class KnownNames
             ? path.And((long)part.Index)
             : path.And(part.Item.Name).And(part.Item.IsChoice)
         where isKnown(own.Value)
-        from name in Below(part.Item, own, isKnown).Prepend(own.Value)
+        let ranges = Widenings.RangesOf(part.Item).Select(range => own.And(range).Value).Where(isKnown)
+        from name in Below(part.Item, own, isKnown).Concat(ranges).Prepend(own.Value)
         select name;
 }

@@ -8,11 +8,20 @@ namespace Raft.Actors.Machines;
 internal sealed class MemberReleases(INodeState node, TableEngine tables)
 {
     private readonly Dictionary<NodeId, Heard> _members = [];
+    private (TableSchema? Stage, KnownNames Names) _own;
     private (Shape? Catalog, byte[] Bytes) _ownReport;
     private long _term;
 
     /// <summary>The names that this node's release knows.</summary>
-    public KnownNames Own => field ??= KnownNames.Of(tables.Schema.Root);
+    public KnownNames Own
+    {
+        get
+        {
+            if (tables.Binding.Schema is var stage && !ReferenceEquals(stage, _own.Stage))
+                _own = (stage, KnownNames.Of(stage.Root));
+            return _own.Names;
+        }
+    }
 
     /// <summary>The report of these names.</summary>
     public ReadOnlyMemory<byte> OwnReport

@@ -10,17 +10,19 @@ namespace Raft.Actors.Machines;
 /// and promotions away from incompatible releases, admits activations, and proposes the background work.
 /// </summary>
 /// <param name="node">The node.</param>
+/// <param name="thread">Runs dry runs in the background.</param>
 /// <param name="tables">Its state machine.</param>
 /// <param name="images">Knows its free disk space.</param>
 /// <param name="observer">Gets the warnings about the release.</param>
 /// <param name="submit">Handles a request like that of a client.</param>
 internal sealed class TableWatch(
-    INodeState node, TableEngine tables, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit)
-    : IResultDuties, ICaller
+    INodeState node, INodeThread thread, TableEngine tables, IImageStore images, TurnObserver observer,
+    Action<ClientCall, ICaller> submit) : IResultDuties, ICaller
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly MemberReleases _releases = new(node, tables);
+    private readonly MigrationRoom _room = new(node, tables, images);
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
     private string? _warned;
     private bool _hasCheckedRestore;
@@ -48,22 +50,17 @@ internal sealed class TableWatch(
         !HasCatalog ? []
         : tables.Mismatch is { } why
             ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
-        : node.Role is Leader && WhyNoRoom is { } full ? tables.Symptoms.Concat(tables.Paused(full))
+        : node.Role is Leader && _room.WhyPaused is { } full ? tables.Symptoms.Concat(tables.Paused(full))
         : tables.Symptoms;
 
-    public Shortage Shortage =>
-        node.HasState && images.FreeBytes < DiskPlan.FreeForWork(node.Applier.StateBytes, node.Applier.UncommittedBytes)
-            ? Shortage.Disk
-            : 0;
+    public Shortage Shortage => _room.Shortage;
 
-    /// <summary>Why builds and fills must leave the remaining room to the commands, or null.</summary>
-    private string? WhyNoRoom =>
-        node.Applier.StateBytes >= node.Settings.MaxStateBytes / 16 * 15 ? "the state is near raft.max-state-size"
-        : (Shortage != 0 ? node.Settings.Node : node.Memory.MemberShortOf(Shortage.Disk)) is { } member
-            ? $"the disk of {member} is almost full"
-        : null;
+    private TrialWatch Trials => field ??= new(node, thread, tables, _room);
 
     private Replica Replica => node.Role.Replica;
+
+    private bool HasOldLibrary => node.Ledger.Configuration.Members.Keys.Any(member =>
+        Replica.Levels.Of(member).Library is > 0 and < FeatureLevel.Migrations);
 
     // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
     private bool HasCatalog =>
@@ -82,23 +79,37 @@ internal sealed class TableWatch(
             return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
         if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
             return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
-        var needsAll = TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _)
-            || (ActivationRequest.Read(command) is { IsRehearsal: false } order
-                && order.Version > tables.Versions.Active);
-        if (!needsAll || NotUpgraded() is not [_, ..] behind)
-            return null;
-        return new CommandAnswer.NeedsUpgrade(
-            $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's drops, fills and "
-            + "indexes: finish the rollout first, and let new members catch up", behind);
+        if (tables.Binding.AddsChangedTypes && HasOldLibrary && TableMessages.ReadRequest(command) is null)
+            return new CommandAnswer.NotCommitted($"the leader cannot use its release, because {tables.NeedsLibrary}");
+        var order = ActivationRequest.Read(command) is { } read && read.Version > tables.Versions.Active
+            ? read
+            : default;
+        if ((order is { Version: > 0, IsRehearsal: false }
+                || TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _))
+            && NotUpgraded() is [_, ..] behind)
+            return new CommandAnswer.NeedsUpgrade(
+                $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's steps and "
+                + "indexes: finish the rollout first, and let new members catch up"
+                + (tables.NeedsLibrary is { } library && HasOldLibrary ? $". Also, {library}" : ""), behind);
+        return order.Version > 0 && _room.RefusalOfActivation(order.Version) is { } full
+            ? new CommandAnswer.StateFull(full)
+            : null;
     }
 
-    public ReadAnswer.Value Versions() =>
-        new((tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash }).Write(),
-            node.Applier.Position);
+    public ReadAnswer.Value Versions(ReadOnlyMemory<byte> query)
+    {
+        var trial = TrialRequest.Read(query) is { } asked ? Trials.Ask(asked)
+            : Trials.Progress is { } progress ? new(progress, [], [])
+            : null;
+        var versions = tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash };
+        return new((versions with { Trial = trial }).Write(), node.Applier.Position);
+    }
 
     public StartTransfer? TurnEnded()
     {
-        Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
+        // A leader that cannot declare its release runs no command, so it must give way like an incompatible one.
+        var isBlocked = tables.Binding.AddsChangedTypes && HasOldLibrary;
+        Report = HasCatalog && tables.Fit != TableFit.Incompatible && !isBlocked ? tables.StepsHash : 0;
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
         if (Handover.TurnEnded() is { } transfer)
@@ -107,6 +118,8 @@ internal sealed class TableWatch(
             return null;
         if (tables.Mismatch is { } why)
             return HandOver(why);
+        if (isBlocked && Handover.FromIncompatible() is { } giving)
+            return giving;
         if (tables.Warning is { } warning && _warned != warning)
             observer.Warns(_warned = warning, null);
         while (tables.LocalTimes.Warnings.TryDequeue(out var localTime))
@@ -114,7 +127,7 @@ internal sealed class TableWatch(
         if (tables.Fit == TableFit.Undeclared)
             Declare();
         else if (node.ActingLeader is { } leader && node.Now >= _choreAt
-            && (WhyNoRoom is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
+            && (_room.WhyPaused is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
         {
             // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
             _choreAt = TimeSpan.MaxValue;
@@ -154,6 +167,10 @@ internal sealed class TableWatch(
             return;
         _declareAt = node.Now + RetryPause;
         submit(new ClientCall(0, new ClientCommand(tables.Declaration), 0), new Unanswered());
+        if (tables.NeedsLibrary is { } why && _warned != why && HasOldLibrary)
+            observer.Warns(
+                $"The group refuses this release, because {_warned = why}. Roll back, and upgrade the library in a "
+                + "release of its own", null);
     }
 
     private StartTransfer? HandOver(string why)

@@ -19,7 +19,9 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
             if (job is { IsStuck: true, Pass: FillPass.Trial } && next is { IsStuck: false })
                 next = next.Begin(FillPass.Trial);      // a corrected function has not seen the earlier rows
             tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
-            if (next is null && job.Kind == JobKind.Fill)
+            if (next is null && job.Kind == JobKind.Copy)
+                new MigrationCopy(release, tables, job).Advance();
+            if (next is null && job.IsStep)
                 NoteCompleteVersion(tables);
         }
 
@@ -27,11 +29,11 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         tables.CheckSize();
     }
 
-    /// <summary>Tells the catalog which fills a release must still have.</summary>
+    /// <summary>Tells the catalog which steps a release must still have.</summary>
     public static void NoteCompleteVersion(TableTransaction tables)
     {
         var catalog = tables.Catalog;
-        var complete = TableJob.RunningFill(tables.Jobs)?.Version - 1 ?? catalog.Version;
+        var complete = TableJob.RunningStep(tables.Jobs)?.Version - 1 ?? catalog.Version;
         if (complete != catalog.CompleteVersion)
             tables.SetCatalog(catalog.Next(catalog.Root, catalog.Indexes) with { CompleteVersion = complete });
     }
@@ -87,6 +89,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     private (RowTable Stored, byte[] Prefix, Func<Row, string?> Handle) PlanOf(TableJob job)
     {
         var stored = job.Kind == JobKind.EraseIndex ? TableHead.Entries : TableHead.Data;
+        var copy = job.Kind == JobKind.Copy ? new MigrationCopy(release, tables, job).Copier() : null;
         if (job.Kind != JobKind.Build)
             return (stored, KeyBytes.PrefixOf(job.Id), Change);
         var table = tables.Binding[tables.Catalog.Indexes.First(one => one.Id == job.Id).Table];
@@ -99,6 +102,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         {
             if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill)
                 fill.Table.Fill(tables, row, fill);
+            else if (copy is not null)
+                copy(row);
             else if (job.Kind == JobKind.EraseValues)
                 Rewrite(tables.Binding[job.Subject], row);
             else

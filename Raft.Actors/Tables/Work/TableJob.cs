@@ -3,7 +3,7 @@ using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>The kinds of background work, the most urgent first. The numbers are stored.</summary>
+/// <summary>The kinds of background work, the most urgent first but for a copy. The numbers are stored.</summary>
 internal enum JobKind : byte
 {
     Build = 0,
@@ -11,6 +11,9 @@ internal enum JobKind : byte
     EraseValues = 2,
     EraseTable = 3,
     EraseIndex = 4,
+
+    /// <summary>The migrations of a version. It is as urgent as a fill.</summary>
+    Copy = 5,
 }
 
 /// <summary>A fill may replace stored values only after it has worked on all rows. The numbers are stored.</summary>
@@ -29,7 +32,7 @@ internal enum FillPass : byte
 /// <param name="Kind">The kind of work.</param>
 /// <param name="Id">The id of its index or table.</param>
 /// <param name="Subject">The name of that, or the path of the property to fill.</param>
-/// <param name="Version">The version of a fill.</param>
+/// <param name="Version">The version of a fill or a copy.</param>
 internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Version = 0)
 {
     /// <summary>The <see cref="RetryMs"/> of a build that has failed, and waits for an operator.</summary>
@@ -51,39 +54,57 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public bool IsStuck => RetryMs != 0;
 
-    public bool Grows => Kind is JobKind.Build or JobKind.Fill;
+    public bool Grows => Kind == JobKind.Build || IsStep;
+
+    /// <summary>Whether an activation has begun it, whose version is complete only when it has ended.</summary>
+    public bool IsStep => Kind is JobKind.Fill or JobKind.Copy;
 
     public FillPass Pass { get; init; }
+
+    /// <summary>For a copy that has begun: where it writes. Otherwise null.</summary>
+    public CopyPlace? Place { get; init; }
 
     /// <summary>The job that takes the next step, or null.</summary>
     public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow) => jobs.IsEmpty
         ? null
         : jobs.Where(job => job.RetryMs <= clockMs && (mayGrow || !job.Grows))
-            .Where(job => job.Kind != JobKind.Fill || ReferenceEquals(job, RunningFill(jobs)))
-            .MinBy(job => job.Kind);
+            .Where(job => !job.IsStep || ReferenceEquals(job, RunningStep(jobs)))
+            .MinBy(job => job.IsStep ? JobKind.Fill : job.Kind);
 
-    /// <summary>Fills run one after the other, because one may need the values of an earlier one.</summary>
+    /// <summary>Fills and copies run one after the other, because one may need the values of an earlier one.</summary>
+    public static TableJob? RunningStep(ImmutableArray<TableJob> jobs) => jobs.FirstOrDefault(job => job.IsStep);
+
+    /// <summary>The fill that runs, or that runs next.</summary>
     public static TableJob? RunningFill(ImmutableArray<TableJob> jobs) =>
         jobs.FirstOrDefault(job => job.Kind == JobKind.Fill);
 
     public static ImmutableArray<TableJob> ReadAll(ReadOnlyMemory<byte> bytes)
     {
         var all = new CompactReader(bytes);
-        return all.List((ref from) => new TableJob((JobKind)from.Byte(), from.Number(), from.Text(), (int)from.Number())
+        return all.List((ref from) =>
         {
-            Cursor = from.Blob(),
-            End = from.Blob(),
-            RowsDone = from.Number(),
-            Problems = from.Texts(),
-            RetryMs = from.Number(),
-            Pass = (FillPass)from.Byte(),
+            var job = new TableJob((JobKind)from.Byte(), from.Number(), from.Text(), (int)from.Number())
+            {
+                Cursor = from.Blob(),
+                End = from.Blob(),
+                RowsDone = from.Number(),
+                Problems = from.Texts(),
+                RetryMs = from.Number(),
+                Pass = (FillPass)from.Byte(),
+            };
+            return job.Kind == JobKind.Copy && from.Flag() ? job with { Place = CopyPlace.Read(ref from) } : job;
         });
     }
 
     public static ReadOnlyMemory<byte> WriteAll(ImmutableArray<TableJob> jobs) => new CompactWriter()
-        .List(jobs, (to, job) => to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version)
-            .Blob(job.Cursor.Span).Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)
-            .Byte((byte)job.Pass))
+        .List(jobs, (to, job) =>
+        {
+            to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version).Blob(job.Cursor.Span)
+                .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte((byte)job.Pass);
+            if (job.Kind == JobKind.Copy)
+                to.Flag(job.Place is not null);
+            job.Place?.WriteTo(to);
+        })
         .Written;
 
     public TableJob Begin(FillPass pass) => this with { Pass = pass, Cursor = default, End = default, RowsDone = 0 };
@@ -98,6 +119,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         JobKind.Build => $"build of {Subject}",
         JobKind.Fill when Pass == FillPass.Trial && !IsStuck => $"trial of the fill of {Subject}",
         JobKind.Fill => $"fill of {Subject}",
+        JobKind.Copy => $"migration of {Subject} to version {Version}",
         JobKind.EraseValues => $"erasure of dropped values in {Subject}",
         _ => $"erasure of {Subject}",
     };

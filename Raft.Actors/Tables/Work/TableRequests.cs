@@ -23,6 +23,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         tables.SetCatalog(tables.Binding.WithOwnFacts);
         tables.Binding.CheckFits();
         HotReload.Check(Schema);
+        MigrationCopy.In(release, tables)?.Adopt();
         switch (request)
         {
             case null:
@@ -43,10 +44,12 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     {
         var schema = TableSchema.Read(bytes)
             ?? throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka cannot read this declaration");
-        var (next, differences) = CatalogMerge.Of(Catalog, schema);
+        var (next, differences) =
+            CatalogMerge.Of(Catalog, schema with { FoundsAtOldest = tables.Binding.Release.FoundsAtOldest });
         if (CatalogAdvice.For(differences, Catalog) is { } mismatch)
             throw new CommandFailedException($"this release would misread the tables: {mismatch}");
-        if (tables.Binding.Fit == TableFit.Fits && new CatalogBinding(next, Schema).Mismatch is { } lockedOut)
+        if (tables.Binding.Fit == TableFit.Fits
+            && new CatalogBinding(next, tables.Binding.Release).Mismatch is { } lockedOut)
             throw new CommandFailedException($"this release would lock out that of the leader, for which {lockedOut}");
         tables.SetCatalog(next);
         return "a release declares its tables";
@@ -78,10 +81,17 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     private string Activate(ActivationRequest order)
     {
         if (order.Version > Schema.Newest)
-            throw TableFailure.NeedsUpgrade($"the leader's release has no drop or fill of version {order.Version}");
+            throw TableFailure.NeedsUpgrade($"the leader's release has no step of version {order.Version}");
         ImmutableArray<TableStep> steps =
             [.. Schema.Steps.Where(step => step.Version > Catalog.Version && step.Version <= order.Version)];
         RefusePendingMessages(steps);
+        var migrated = steps.Where(step => step.Kind == StepKind.Migrate).ToList();
+        foreach (var version in migrated.Select(step => step.Version).Distinct())
+        {
+            if (MigrationCheck.Obstacle(release.Migrations, tables.Binding, version) is { } obstacle)
+                throw new CommandFailedException(obstacle);
+        }
+
         if (order.IsRehearsal || steps.IsEmpty)
             return $"version {order.Version} is checked";
 
@@ -90,9 +100,12 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                     where step.Kind == StepKind.Fill
                     let table = tables.Binding[release.Fills[(step.Version, step.Path)].Table.Name]
                     select new TableJob(JobKind.Fill, table.Stored.Id, step.Path, step.Version);
+        // A version's copy comes after its fills, so that the version is complete with the switch.
+        var copies = migrated.DistinctBy(step => step.Version)
+            .Select(step => MigrationCopy.JobOf(release.Migrations.Of(step.Version).First(), tables));
         var erasures = Catalog.Tables.Where(table => table.Revision == Catalog.Revision)
             .Select(table => new TableJob(JobKind.EraseValues, table.Id, table.Name));
-        tables.SetJobs([.. tables.Jobs, .. fills, .. erasures]);
+        tables.SetJobs([.. tables.Jobs, .. fills.Concat(copies).OrderBy(job => job.Version), .. erasures]);
         TableChore.NoteCompleteVersion(tables);
         return $"version {order.Version} is activated";
     }

@@ -9,6 +9,11 @@ public sealed class InventorySpecs : TestKit
 {
     private readonly FlakyCarrier _carrier = new();
 
+    // Fails for an edit that would misread the stored data. To accept a sound one: RAFT_SCHEMA=accept dotnet test
+    [Fact]
+    public void The_code_fits_what_earlier_releases_have_stored() =>
+        RaftCatalog.VerifySchema("inventory.schema", () => new Inventory(_carrier));
+
     [Fact]
     public void A_reservation_expires_also_if_the_leader_crashes()
     {

@@ -3,20 +3,23 @@ using System.Net;
 using Raft.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
+using Raft.Host.Output;
 
 namespace Raft.Host.Cli;
 
 /// <summary><c>raft activate VERSION</c>: lets the successor of an application's state machine take over.</summary>
 internal sealed class ActivateVerb : ClientVerb
 {
+    private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
+
     private readonly Argument<int> _version = new("VERSION")
     {
-        Description = "The version that the new class passes to Succeeds, or that of drops and fills",
+        Description = "The version that the new class passes to Succeeds, or that of migrations and drops",
     };
 
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
-        Description = "Only let the leader try the conversion. Nothing changes, and no command waits",
+        Description = "Only let the leader try it on all its data. Nothing changes, and no command waits",
     };
 
     public ActivateVerb()
@@ -57,8 +60,29 @@ internal sealed class ActivateVerb : ClientVerb
         var (version, isDry) = (line.GetValue(_version), line.GetValue(_dryRun));
         var query = $"dryRun={(isDry ? "true" : "false")}{(Set is null ? "" : "&shards=all")}";
         var path = FormattableString.Invariant($"/v1/version/{version}/activate?{query}");
-        var answer = await cluster.Write(HttpMethod.Post, path, null, null, cancel);
-        return Report(line, answer, output => output.WriteLine(
-            (isDry ? "The conversion works. " : "") + answer.Read(AdminJson.Bodies.VersionBody).Summary));
+        var call = cluster.Write(HttpMethod.Post, path, null, null, cancel);
+        if (isDry)
+            await ShowProgress(line, call, cancel);
+        var answer = await call;
+        return Report(line, answer, output =>
+        {
+            var body = answer.Read(AdminJson.Bodies.VersionBody);
+            foreach (var warning in body.Warnings ?? [])
+                WriteError(line, $"warning: {TerminalText.Plain(warning)}");
+            output.WriteLine((!isDry ? "" : body.Warnings is null ? "The conversion works. " : "Nothing has failed. ")
+                + body.Summary);
+        });
+    }
+
+    private async Task ShowProgress(ParseResult line, Task call, CancellationToken cancel)
+    {
+        using var cluster = Cluster(line, GroupSite.LongestTask);
+        while (await Task.WhenAny(call, Task.Delay(ProgressEvery, cancel)) != call && !cancel.IsCancellationRequested)
+        {
+            var asked = cluster.Get(Set is null ? "/v1/version" : "/v1/version?shards=all", cancel);
+            if (await Task.WhenAny(call, asked) == asked && await asked is { Ok: true } answer
+                && answer.Read(AdminJson.Bodies.VersionBody).Progress is { } progress)
+                WriteError(line, TerminalText.Plain(progress));
+        }
     }
 }

@@ -27,6 +27,7 @@ internal sealed class TableExport : IDisposable
     private readonly SqlNames _names = new();
     private readonly OrderedDictionary<string, ExportedTable> _tables = [];
     private readonly List<ExportedShardBody> _shards = [];
+    private (string Shard, TableCatalog Catalog)? _first;
 
     /// <param name="path">The file, which must not exist. Without <see cref="Publish"/> it never will.</param>
     /// <param name="report">Gets the progress and the warnings.</param>
@@ -148,6 +149,7 @@ internal sealed class TableExport : IDisposable
             {
                 case MetaKind.Catalog:
                     var catalog = TableCatalog.Read(row.Value);
+                    CheckSameForms(catalog, shard.Name ?? "");
                     foreach (var table in catalog.Tables)
                         inserters[table.Id] = new(_database, TableOf(table.Name), catalog, table, shard.Shard);
                     break;
@@ -160,6 +162,19 @@ internal sealed class TableExport : IDisposable
                     break;
             }
         }
+    }
+
+    /// <summary>A migration can keep the names and types of a table, and still change what its values mean.</summary>
+    private void CheckSameForms(TableCatalog catalog, string shard)
+    {
+        if (catalog.Revision == 0)
+            return;
+        var (first, other) = _first ??= (shard, catalog);
+        if (catalog.Tables.Concat(other.Tables).Select(table => table.Name)
+                .FirstOrDefault(name => catalog.MigrationOf(name) != other.MigrationOf(name)) is { } table)
+            throw new InvalidDataException(
+                $"{first} and {shard} have {table} in different forms, because only one of them has completed its "
+                + "migration. Export again when all shards have, or export them one by one");
     }
 
     private ExportedTable TableOf(string name) =>

@@ -7,6 +7,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.Specs.InProcess.Tables;
 using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;
@@ -37,7 +38,8 @@ internal static class Faults
         ProblemCode.TablesIncompatible => TableFaults.Rename(ward),
         ProblemCode.IndexFailed => TableFaults.Duplicate(ward),
         ProblemCode.TimersBlocked => TableFaults.BlockTimer(ward),
-        ProblemCode.FillFailing => TableFaults.BreakFill(ward),
+        ProblemCode.MigrationFailing => TableFaults.BreakStep(ward, UserTables.Migrating),
+        ProblemCode.FillFailing => TableFaults.BreakStep(ward, UserTables.Filling),
         ProblemCode.ConversionFails => ReleaseFaults.BreakConversion(ward),
         ProblemCode.Repairing => Damage(ward),
         ProblemCode.MemberRemoved => Remove(ward),

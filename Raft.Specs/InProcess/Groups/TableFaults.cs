@@ -27,11 +27,11 @@ internal static class TableFaults
         });
     }
 
-    public static Fault BreakFill(Ward ward)
+    public static Fault BreakStep(Ward ward, Func<IStateMachine> release)
     {
         var users = new UserTables(ward, nodes: 1);
         users.Send(new UserTables.Put(1, "no domain"));
-        users.Deploy(UserTables.Filling, ward.Leader);
+        users.Deploy(release, ward.Leader);
         users.Call(client => client.Activate(2));
         return new(ward.Leader, null, _ => users.Send(new UserTables.Put(1, "ana@example.org")));
     }

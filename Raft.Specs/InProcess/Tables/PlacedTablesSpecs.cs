@@ -68,6 +68,55 @@ public sealed class PlacedTablesSpecs
         }
     }
 
+    [Fact]
+    public async Task A_set_migrates_while_its_shards_move_and_loses_no_write()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        var count = 0;
+        await Write(0, Batch);
+        await set.Stop(0, 1, 2);
+        release.Migrates = true;
+        await set.Start(0, 1, 2);
+        await Write(0, 1);
+        await set.Settled();
+        await Wait.For("all shards are activated", () => set.Raft("activate", "2"), done => done.Code == 0);
+
+        await set.Start(3, 4);
+        var settled = set.Settled();
+        for (var round = 0; round < 20 || !settled.IsCompleted; round++)
+        {
+            release.Pace(round is >= 5 and < 15 ? 1 : 0);
+            await Write(round % 5, 1);
+        }
+
+        await settled;
+        Assert.Matches("migration.*running", (await set.Online(0, "tables", "--group", "bank-1")).Output);
+        await set.Online(0, "backup", set.Backup);
+        RaftCatalog.Verify(set.Backup, () => new Parcels(release));
+        release.Pace(256);
+        await Wait.Until("all shards have switched", async () => (await ClientOf(0).Versions()).Oldest == 2);
+        await AllAreRight();
+
+        // The backup has half of a copy.
+        await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
+        await set.Settled();
+        await Wait.Until("the shard has switched again", async () => (await ClientOf(0).Versions()).Oldest == 2);
+        await AllAreRight();
+
+        IRaftClient<Parcels> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Parcels>>();
+
+        async Task AllAreRight() => Assert.All(
+            await Task.WhenAll(set.Accounts.Select(depot => ClientOf(4).Read(new Weigh(depot)))),
+            sum => Assert.Equal(Enumerable.Range(0, count).Sum(id => id % 97), sum));
+
+        async Task Write(int host, int rows)
+        {
+            await Task.WhenAll(set.Accounts.Select(depot => ClientOf(host).Send(new Add(depot, count, rows))));
+            count += rows;
+        }
+    }
+
     /// <summary>With one shard, the new host gets no replica at all.</summary>
     [Theory]
     [InlineData(1)]
@@ -270,6 +319,8 @@ public sealed class PlacedTablesSpecs
 
     private sealed record RetaxedParcel(int Weight, int Vat = 21);
 
+    private sealed record MetricParcel([RaftIndex] decimal Kilos);
+
     private sealed record IndexedParcel([RaftIndex] int Weight);
 
     /// <summary>The spec sets the pace of its builds, so that they outlast the growth on any machine.</summary>
@@ -280,6 +331,8 @@ public sealed class PlacedTablesSpecs
         public LogLines Log { get; } = new(typeof(Akka.Actor.ActorSystem).FullName!);
 
         public bool HasIndex { get; set; }
+
+        public bool Migrates { get; set; }
 
         public bool HasFill { get; set; }
 
@@ -298,6 +351,8 @@ public sealed class PlacedTablesSpecs
         {
             if (release.HasIndex)
                 Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
+            else if (release.Migrates)
+                DeclareMigration();
             else if (release.Vat == 19)
                 Declare(weight => new TaxedParcel(weight), _ => 0);
             else if (release.Vat == 21)
@@ -317,7 +372,15 @@ public sealed class PlacedTablesSpecs
             release.Engines.Add(Engine);
         }
 
-        private void Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)
+        private void DeclareMigration() => Migrate(
+            2,
+            Declare(
+                weight => new MetricParcel(weight / 1000m),
+                parcels => (int)parcels.Seek(parcel => parcel.Kilos).Sum(parcel => parcel.Value.Kilos * 1000)),
+            (Parcel old) => new MetricParcel(old.Weight / 1000m),
+            back: parcel => new Parcel((int)(parcel.Kilos * 1000)));
+
+        private RaftTable<int, TRow> Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)
             where TRow : notnull
         {
             // Later keys are lower, so new rows arrive behind the build.
@@ -325,6 +388,7 @@ public sealed class PlacedTablesSpecs
             Command((Add add) =>
                 Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
             Query((Weigh _) => count(parcels), inBackground: true);
+            return parcels;
         }
     }
 }

@@ -36,6 +36,23 @@ public sealed class RowFeedSpecs : IDisposable
     }
 
     [Fact]
+    public void A_reader_gets_the_new_record_on_both_sides_of_a_switch_and_loads_again_at_it()
+    {
+        var users = new UserTables(_ward, first: () => RaftCatalog.BeforeActivation(Migrating()));
+        Open(_ward.Follower);
+
+        users.Send(new Put(1, "ana@a.org"));
+        _ = users.Call(client => client.Activate(2));
+        _ward.Pass(1);
+        Assert.Equal(2, users.Get(client => client.Versions()).Oldest);
+        users.Send(new Put(2, "bob@b.org"));
+
+        Assert.Equal([new(1, new("ana", "a.org"), IsRemoved: false)], Next().Of<int, Address>("users"));
+        Assert.True(Next().Missed);
+        Assert.Equal([new(2, new("bob", "b.org"), IsRemoved: false)], Next().Of<int, Address>("users"));
+    }
+
+    [Fact]
     public void The_rows_of_a_deposed_leader_never_appear()
     {
         var users = new UserTables(_ward);

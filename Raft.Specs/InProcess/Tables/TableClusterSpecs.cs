@@ -282,7 +282,7 @@ public sealed class TableClusterSpecs : IDisposable
         shop.Deploy(First, _ward.Follower);
         await backup.SaveTo(file);
 
-        RaftCatalog.Verify(file, () => new TableShop.NextOrders());
+        RaftCatalog.Verify(file, () => new TableShop.NextOrders(), Console.WriteLine);
         Assert.EndsWith(
             _ward.Follower.Group().Link.Tables!.Mismatch!,
             Assert.Throws<RaftCatalogException>(() => RaftCatalog.Verify(file, First)).Message);

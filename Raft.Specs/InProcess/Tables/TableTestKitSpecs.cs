@@ -33,6 +33,10 @@ public sealed class TableTestKitSpecs
     }
 
     [Fact]
+    public void A_simulated_upgrade_rolls_a_migration_out_and_back_and_completes_it() =>
+        RaftSimulation.Upgrade(First, Command, Migrating, Command, seeds: 1);
+
+    [Fact]
     public Task The_analyzer_warns_of_IO_and_of_state_in_fields_and_not_of_clocks_or_random_values() =>
         AnalyzedCode.Check("""
             public sealed class Shop : RaftTableMachine

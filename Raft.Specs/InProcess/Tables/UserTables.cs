@@ -24,6 +24,9 @@ internal sealed class UserTables
     public static OpenTables Filling() => Release(email => new Hosted(email), (release, users) =>
         release.Fills(users, user => user.Domain, (_, user) => user.Email.Split('@')[1]));
 
+    public static OpenTables Migrating() => Release(Address.Of, (release, users) => release.Migrates(
+        users, (User old) => Address.Of(old.Email), address => new User($"{address.Name}@{address.Domain}")));
+
     public static OpenTables Release<TRow>(
         Func<string, TRow> create, Action<OpenTables, RaftTable<int, TRow>>? more = null)
         where TRow : notnull => new(release =>
@@ -79,6 +82,11 @@ internal sealed class UserTables
     public sealed record Owner(string Email) : IRaftQuery<int>;
 
     public sealed record User(string Email);
+
+    public sealed record Address(string Name, [RaftIndex] string Domain)
+    {
+        public static Address Of(string email) => new(email.Split('@')[0], email.Split('@')[1]);
+    }
 
     private sealed record Addressee(string Address);
 

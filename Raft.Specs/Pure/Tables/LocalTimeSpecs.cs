@@ -19,7 +19,7 @@ public sealed class LocalTimeSpecs : TableBench
         Load(items, 3, _ => new(Local, "", new(Utc, new(Local, null)), [new Call(Local)]));
 
         Assert.Equal(["items.At", "items.Step.Due", "items.Contacts(call).At"], Warned);
-        Assert.EndsWith("ToUniversalTime(), or use a DateTimeOffset", Engine.LocalTimes.Warnings.Peek());
+        Assert.EndsWith("ToUniversalTime(), or use a DateTimeOffset", Engine.LocalTimes.Warnings.First());
         Assert.True(Stores("\"2027-01-05T09:30:00.0000000 local\""));
         Assert.Equal(DateTimeKind.Local, Read(() => items[1].At.Kind));
     }

@@ -63,6 +63,20 @@ internal sealed class OpenTables : RaftTableMachine
         bool overwrite = false, int version = 2)
         where TRow : notnull => Fill(version, table, property, value, overwrite);
 
+    public void Migrates<TKey, TOld, TRow>(
+        RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back, int version = 2)
+        where TKey : notnull
+        where TOld : notnull
+        where TRow : notnull => Migrate(version, table, convert, back);
+
+    public RaftTable<TKey, TRow> Had<TKey, TRow>(string name = "items")
+        where TKey : notnull
+        where TRow : notnull => Former<TKey, TRow>(name);
+
+    public void Copies<TKey, TOld>(RaftTable<TKey, TOld> from, RaftTable[] into, Action<TKey, TOld> copy)
+        where TKey : notnull
+        where TOld : notnull => Migrate(2, from, into, copy);
+
     public void Follows(int version) => Succeeds(version);
 
     [RaftType("act")]

@@ -28,10 +28,10 @@ public sealed class TableCatalogSpecs : TableBench
         Load(Deploy<Order>(), 1, _ => new(5, "note"));
 
         Refuses<Commented>("'items.Note'", "[RaftRenamed(\"Note\")]", "Unrelated(\"items.Note\")");
-        Refuses<Retyped>("'items.Due' is stored as Int32, and this release has Int64");
-        Refuses<Derived>("'items.Last' is new", "Fill(2, table, row => row.Last");
+        Refuses<Retyped>("'items.Due' is stored as Int32, and this release has Decimal");
+        Refuses<Derived>("'items.Last' is new", "Migrate(2, table, old =>");
         Refuses<Undue>("Drop(2, \"items.Due\", meanwhile:");
-        Refuses(release => release.Has<long, Order>(), "The type of a key");
+        Refuses(release => release.Has<long, Order>(), "for another key, write Migrate(2, Former");
         Refuses(release => release.Has<int, Order>("orders"), "Table<…>(\"items\")", "Unrelated(\"items\")");
     }
 
@@ -216,7 +216,7 @@ public sealed class TableCatalogSpecs : TableBench
         FinishChores();
 
         Assert.StartsWith("at 5, the fill of items.Note threw DivideByZero", Assert.Single(Engine.Symptoms).Detail);
-        Refuses(release => release.Follows(2), "wait for its fills");
+        Refuses(release => release.Follows(2), "wait until they are complete");
         DeployFill(_ => "fixed");
         ClockMs += 10_000;
         FinishChores();
@@ -273,7 +273,7 @@ public sealed class TableCatalogSpecs : TableBench
 
     private sealed record Marked(int Due, [RaftRenamed("Note")] string? Comment = null);
 
-    private sealed record Retyped(long Due, string? Note = null);
+    private sealed record Retyped(decimal Due, string? Note = null);
 
     private sealed record Undue(string? Note = null);
 

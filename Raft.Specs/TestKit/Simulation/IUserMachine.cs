@@ -23,6 +23,11 @@ internal interface IUserMachine
     /// <param name="answer">The answer.</param>
     void Answered(long index, ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer);
 
+    /// <summary>Plans events of its own, such as rollouts, for the time of the faults.</summary>
+    void Begin(SimulatedCluster cluster, TimeSpan faultTime)
+    {
+    }
+
     /// <summary>Runs checks of its own on the cluster, which has recovered from the faults.</summary>
     void AfterRecovery(SimulatedCluster cluster)
     {

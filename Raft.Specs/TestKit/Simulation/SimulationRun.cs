@@ -76,6 +76,7 @@ internal sealed class SimulationRun
     private void RunAll()
     {
         var faultInjector = new FaultInjector(_cluster, _plan);
+        _cluster.User?.Begin(_cluster, _plan.FaultTime);
         foreach (var client in _clients)
             client.Start();
         if (_plan.Settings.IdlePause > TimeSpan.Zero)

@@ -94,6 +94,11 @@ internal static class Measurements
             var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);
             return line => Judge(say => LargeTables.Run((long)size(line) << 20, say));
         }),
+        With("migration", "Change the type of an indexed property on three nodes, beside 64 writers.", verb =>
+        {
+            var size = verb.Number("--size", "MIB", "The larger of two sizes of the state", 100, 20_000, usual: 1024);
+            return line => Judge(say => TableMigration.Run((long)size(line) << 20, say));
+        }),
         With("query-burst", "Send ten times more queries than three nodes can answer.", verb =>
         {
             var seconds = verb.Number("--seconds", "N", "How long the queries arrive", 1, 600, usual: 60);

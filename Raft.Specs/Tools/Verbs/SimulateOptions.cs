@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Host.Configuration;
 using Raft.Specs.Pure.Persistence;
 using Raft.Specs.Pure.Tables;
+using Raft.Specs.Pure.Tables.Migrations;
 using Raft.Specs.Pure.Tables.Node;
 using Raft.Specs.Tools.Simulation.Store;
 using Raft.Testing.Simulation;
@@ -40,6 +41,9 @@ internal sealed record SimulateOptions
 
     /// <summary>Whether the commands for those tables come from several releases too.</summary>
     public bool Rollouts { get; private init; }
+
+    /// <summary>Whether those tables have migrations.</summary>
+    public bool Migrations { get; private init; }
 
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
@@ -83,6 +87,7 @@ internal sealed record SimulateOptions
         var store = verb.Flag("--store", "With the state machine of the program, on real files");
         var tables = verb.Flag("--tables", "With several releases of a RaftTableMachine instead, on real files");
         var rollouts = verb.Flag("--rollouts", "With --tables: senders have other releases than their leader");
+        var migrations = verb.Flag("--migrations", "With --tables: releases with migrations, of which some fail");
         var journal = verb.Flag("--journal", "With the journal for Akka.Persistence instead, on real files");
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
@@ -108,6 +113,7 @@ internal sealed record SimulateOptions
             Journal = journal(line),
             Tables = tables(line),
             Rollouts = rollouts(line),
+            Migrations = migrations(line),
             Operator = operated(line),
             Slips = slips(line),
             ByOrder = byOrder(line),
@@ -124,6 +130,7 @@ internal sealed record SimulateOptions
     /// <summary>Applies the options to the plan of a seed.</summary>
     public SimulationPlan Narrow(SimulationPlan plan) =>
         Restrict(Store ? SimulatedStore.In(plan) : Journal ? SimulatedJournal.In(plan)
+            : Migrations ? SimulatedMigrations.In(plan)
             : Rollouts ? SimulatedRollouts.In(plan) : Tables ? SimulatedTables.In(plan) : plan);
 
     private SimulationPlan Restrict(SimulationPlan plan) => plan with
@@ -141,8 +148,8 @@ internal sealed record SimulateOptions
             throw new UsageException("--slips takes only --seeds, --seed, --minutes, --by-order and --trace");
         if (ByOrder && !Slips)
             throw new UsageException("--by-order needs --slips");
-        if (Rollouts && !Tables)
-            throw new UsageException("--rollouts needs --tables");
+        if ((Rollouts || Migrations) && (!Tables || Rollouts == Migrations))
+            throw new UsageException("--tables takes either --rollouts or --migrations, and both need it");
         if (ShardRestore && (Operator || others != new SimulateOptions { ShardRestore = true }))
             throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
         if (Mounts && (Operator || others != new SimulateOptions { Mounts = true }))

@@ -84,6 +84,8 @@ internal sealed class BatchRehearsal(
         return isKnown;
     }
 
+    void ILeaderInputs.NeedsLevel(int library) => HasLevel(library);
+
     long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed(isForCommand: true) : null;
 
     byte[] ILeaderInputs.NewSeed()

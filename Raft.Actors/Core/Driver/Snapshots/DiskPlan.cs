@@ -33,6 +33,9 @@ internal static class DiskPlan
     /// <summary>The changes that wait in memory go into an image, SQLite's log and the file.</summary>
     public static long ForChanges(long changedBytes) => (1 + InFile + InFile) * changedBytes;
 
+    /// <summary>The most that new rows add to the state's file.</summary>
+    public static long ForRows(long bytes) => InFile * bytes;
+
     /// <summary>The free space below which builds and fills pause. They go on until the next measurement.</summary>
     public static long FreeForWork(long stateBytes, long changedBytes) =>
         Reserve(stateBytes) + ForChanges(changedBytes) + (8 * LeastReserve);

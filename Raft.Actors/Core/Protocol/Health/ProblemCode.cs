@@ -49,6 +49,7 @@ internal enum ProblemCode
     SnapshotsFailing,
     ConversionFails,
     IndexFailed,
+    MigrationFailing,
     FillFailing,
     TimersBlocked,
     EffectsFailing,

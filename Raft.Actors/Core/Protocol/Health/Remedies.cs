@@ -154,6 +154,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.IndexFailed => (
             "Correct those rows, and build the index again with raft tables --rebuild-index. Or deploy a release "
             + "without it, and drop it.", null),
+        ProblemCode.MigrationFailing => (
+            "The old table is whole. Correct that row, and the copy continues. Or deploy a corrected migration, and it "
+            + "begins again.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct the fill or that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending. Deploy a release that knows its command, or end it with CancelTimer. If only a "

@@ -29,7 +29,7 @@ public static class RaftActivation
     /// nothing. With shards, the conversion is first tried on all of them, and then they switch one at a time.
     /// </summary>
     /// <param name="client">The client.</param>
-    /// <param name="version">The version that the class has passed to <c>Succeeds</c>.</param>
+    /// <param name="version">The version that the class has passed to <c>Succeeds</c>, or to its migrations.</param>
     /// <param name="cancel">Cancels the wait, but not the activation.</param>
     /// <exception cref="CommandFailedException">The conversion has failed, and has changed nothing.</exception>
     /// <exception cref="RaftRequestException">
@@ -41,7 +41,8 @@ public static class RaftActivation
 
     /// <summary>
     /// Lets the leader convert its present state twice, compare the results and discard them. This changes nothing,
-    /// and no command waits. Only the leader needs the new release.
+    /// and no command waits. Only the leader needs the new release. With tables, it runs the migrations and fills on a
+    /// scratch copy of all rows, and the exception names the rows that fail.
     /// </summary>
     /// <inheritdoc cref="Activate"/>
     public static Task RehearseActivation(

@@ -8,6 +8,8 @@ namespace Raft.Actors.Client;
 /// <param name="timeout">The time limit of a query.</param>
 internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<RaftClient>>> groups, TimeSpan timeout)
 {
+    private static readonly TimeSpan TrialPoll = TimeSpan.FromMilliseconds(250);
+
     private int _active = 1;                    // a version that is known to be active; none ever ends
 
     public async ValueTask<bool> IsActive(int version, CancellationToken cancel)
@@ -38,7 +40,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
             await Task.WhenAll(all.Select(group => VersionsOf(group, timeout, cancel))).ConfigureAwait(false));
     }
 
-    public async Task Activate(int version, bool onlyRehearses, CancellationToken cancel)
+    /// <returns>The warnings of a dry run of tables.</returns>
+    public async Task<IReadOnlyList<string>> Activate(int version, bool onlyRehearses, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationRequest.MaxVersion);
@@ -62,6 +65,36 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 case var other: throw new RaftRequestException(other);
             }
         }
+
+        var warnings = new List<string>();
+        foreach (var group in onlyRehearses ? all : [])
+        {
+            var (report, shard) = (await Try(group, version, cancel).ConfigureAwait(false), all.Count > 1);
+            if (report is { Failures: [_, ..] failures })
+                throw new CommandFailedException(
+                    $"the dry run{(shard ? $" of {group.Group}" : "")} has failed, and has changed nothing:"
+                    + TrialReport.Listed(failures));
+            warnings.AddRange(report?.Warnings.Select(row => shard ? $"{group.Group}: {row}" : row) ?? []);
+        }
+
+        return warnings;
+    }
+
+    /// <summary>Lets the leader of tables try the steps of a version on each row. Null for other groups.</summary>
+    private async Task<TrialReport?> Try(RaftClient group, int version, CancellationToken cancel)
+    {
+        if (await VersionsOf(group, timeout, cancel).ConfigureAwait(false) is not { Fills: not null } before
+            || (before.Active >= version && before.Fills == 0))
+            return null;
+        var query = new TrialRequest(version, Random.Shared.NextInt64(1, long.MaxValue)).Write();
+        while (true)
+        {
+            var report = (await VersionsOf(group, timeout, cancel, query).ConfigureAwait(false)).Trial
+                ?? new(null, [], ["No row was tried, because the leader runs RaftAkka 0.7.0."]);
+            if (report.Progress is null)
+                return report;
+            await Task.Delay(TrialPoll, group.Time, cancel).ConfigureAwait(false);
+        }
     }
 
     /// <summary>
@@ -73,7 +106,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         NodeId[] behind = [.. waiting.SelectMany(one => one.NotUpgraded).Distinct()];
         var hint = behind is [] ? "" : $" ({string.Join(", ", behind)})";
         return behind is [] && waiting.DistinctBy(one => one.StepsHash).Count() <= 1 ? null : new(
-            $"not all hosts have shown the same drops, fills and indexes{hint}, so no shard was changed: finish the "
+            $"not all hosts have shown the same steps and indexes{hint}, so no shard was changed: finish the "
             + "rollout first, and let the moves of shards end", behind);
     }
 
@@ -86,9 +119,10 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
 
     /// <summary>The versions of one group.</summary>
     /// <exception cref="RaftRequestException">The group could not answer.</exception>
-    private static async Task<RaftVersions> VersionsOf(RaftClient group, TimeSpan limit, CancellationToken cancel)
+    private static async Task<RaftVersions> VersionsOf(
+        RaftClient group, TimeSpan limit, CancellationToken cancel, ReadOnlyMemory<byte>? query = null)
     {
-        var outcome = await group.Read(RaftVersions.Query, ReadConsistency.Linearizable, limit, cancel)
+        var outcome = await group.Read(query ?? RaftVersions.Query, ReadConsistency.Linearizable, limit, cancel)
             .ConfigureAwait(false);
         var told = outcome is ReadAnswer.Value value
             ? RaftVersions.Read(value.Result) ?? new RaftVersions(1, 1, 1, [], [])
@@ -112,6 +146,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         [.. all.SelectMany(one => one.WithOlderData).Distinct()])
     {
         Fills = all.Max(one => one.Fills),
+        Waiting = all.Select(one => one.Waiting).FirstOrDefault(names => names is not null),
+        Trial = all.Select(one => one.Trial).FirstOrDefault(trial => trial is not null),
         ActiveInSome = all.Max(one => one.Active) is var most && all.Any(one => one.Active < most) ? most : 0,
     };
 }

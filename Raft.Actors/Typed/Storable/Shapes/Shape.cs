@@ -49,6 +49,9 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
     /// <summary>Whether it is a nullable value type. Any reference can be null in stored data.</summary>
     public bool IsNullable { get; init; }
 
+    /// <summary>A bit for each narrower type that a catalog has had here. Version 0.7.0 reads only 0.</summary>
+    public byte FormerTypes { get; init; }
+
     /// <summary>The JSON of a property in data that lacks it, or null if it is required.</summary>
     public string? Default { get; init; }
 
@@ -85,9 +88,11 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
     /// <summary>Reads what <see cref="WriteTo"/> wrote. Other bytes break the reader.</summary>
     public static Shape Read(ref CompactReader from, int depth = 0)
     {
-        var shape = new Shape(from.Text(), (ShapeKind)from.UpTo((byte)ShapeKind.Recursive), from.Text(), [])
+        var (name, kind, type, bits) = (from.Text(), from.UpTo((byte)ShapeKind.Recursive), from.Text(), from.UpTo(31));
+        var shape = new Shape(name, (ShapeKind)kind, type, [])
         {
-            IsNullable = from.Flag(),
+            IsNullable = bits % 2 == 1,
+            FormerTypes = (byte)(bits / 2),
             Default = from.Text() is { Length: > 0 } json ? json : null,
             Since = from.Number(),
             DefaultSince = from.Number(),
@@ -101,8 +106,8 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     public CompactWriter WriteTo(CompactWriter to)
     {
-        to.Text(Name).Byte((byte)Kind).Text(Type).Flag(IsNullable).Text(Default ?? "").Number(Since)
-            .Number(DefaultSince).Text(Elements).Number(Parts.Length);
+        to.Text(Name).Byte((byte)Kind).Text(Type).Byte((byte)((2 * FormerTypes) + (IsNullable ? 1 : 0)))
+            .Text(Default ?? "").Number(Since).Number(DefaultSince).Text(Elements).Number(Parts.Length);
         foreach (var part in Parts)
             part.WriteTo(to);
         return to;
@@ -119,6 +124,14 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
         return null;
     }
+
+    /// <summary>This shape as a catalog has it that adds it at a revision.</summary>
+    public Shape AddedAt(long revision) => this with
+    {
+        Since = revision,
+        DefaultSince = revision,
+        Parts = [.. Parts.Select(part => part.AddedAt(revision))],
+    };
 
     /// <summary>This shape and all that it contains.</summary>
     public IEnumerable<Shape> Flatten() => Parts.SelectMany(part => part.Flatten()).Prepend(this);

@@ -152,6 +152,29 @@ public sealed class ExportSpecs : TableBench, IDisposable
     }
 
     [Fact]
+    public async Task Shards_on_both_sides_of_a_switch_are_exported_only_one_by_one()
+    {
+        Load(Deploy<int>(), 1, _ => 5);
+        await using (var file = File.Create(Source))
+        {
+            var set = new SetBackup.Writer(file, "shop", 2);
+            Deploy<int>((release, items) => release.Migrates(items, (int euros) => euros * 100, cents => cents / 100));
+            await set.Add(Taken("shop-1"), default);
+            Activate();
+            FinishChores();
+            await set.Add(Taken("shop-2"), default);
+        }
+
+        Assert.Contains("have items in different forms", (await Run(2)).Error);
+        foreach (var (shard, value) in ((string, string)[])[("shop-1", "5"), ("shop-2", "500")])
+        {
+            File.Delete(Output);
+            await Run(0, "--group", shard);
+            Assert.Equal([value], Sql("SELECT Value FROM items"));
+        }
+    }
+
+    [Fact]
     public async Task A_backup_with_a_flipped_bit_or_without_its_end_leaves_no_file()
     {
         Load(Deploy<First>(), 5, key => new($"name {key}"));

@@ -48,6 +48,11 @@ internal abstract class WatchedTables(
     /// <summary>Checks a result. <see cref="Position"/> is still that of the one before.</summary>
     protected abstract void Applied(CommandContext context, TableResult result);
 
+    /// <summary>The node drafts a result.</summary>
+    protected virtual void Leads(long term)
+    {
+    }
+
     /// <summary>The node has decided to transfer its leadership.</summary>
     protected virtual void HandsOver()
     {
@@ -68,12 +73,17 @@ internal abstract class WatchedTables(
         public void Begin() => inner.Begin();
 
         public Rehearsed Rehearse(
-            CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader) =>
-            inner.Rehearse(context, command, isInLog, leader);
+            CommandContext context, ReadOnlyMemory<byte> command, bool isInLog, ILeaderInputs? leader)
+        {
+            if (!isInLog)
+                owner.Leads(context.Term);
+            return inner.Rehearse(context, command, isInLog, leader);
+        }
 
         public IResultDuties DutiesOn(
-            INodeState node, IImageStore images, TurnObserver observer, Action<ClientCall, ICaller> submit) =>
-            new Duties(owner, owner.Engine.DutiesOn(node, images, observer, owner.Submit));
+            INodeState node, INodeThread thread, IImageStore images, TurnObserver observer,
+            Action<ClientCall, ICaller> submit) =>
+            new Duties(owner, owner.Engine.DutiesOn(node, thread, images, observer, owner.Submit));
     }
 
     private sealed class Duties(WatchedTables owner, IResultDuties inner) : IResultDuties
@@ -100,7 +110,7 @@ internal abstract class WatchedTables(
         public CommandAnswer? Refuse(ReadOnlyMemory<byte> command) =>
             command.Length > RegisterCommand.Length ? inner.Refuse(command[RegisterCommand.Length..]) : null;
 
-        public ReadAnswer.Value Versions() => inner.Versions();
+        public ReadAnswer.Value Versions(ReadOnlyMemory<byte> query) => inner.Versions(query);
 
         public StartTransfer? TurnEnded()
         {

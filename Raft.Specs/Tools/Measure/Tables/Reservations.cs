@@ -1,9 +1,11 @@
+using Microsoft.Extensions.Configuration;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
-/// The work of <see cref="BesidePostgres"/>, <see cref="LargeTables"/> and <see cref="QueryBurst"/>.
+/// The work of <see cref="BesidePostgres"/>, <see cref="LargeTables"/>, <see cref="TableMigration"/> and
+/// <see cref="QueryBurst"/>.
 /// </summary>
 internal sealed class Reservations : RaftTableMachine
 {
@@ -15,10 +17,16 @@ internal sealed class Reservations : RaftTableMachine
 
     private static readonly string Text = new('x', 245);
 
-    public Reservations()
+    public Reservations(IConfiguration settings)
     {
         var (products, orders) = (Table<int, Product>("products"), Table<Guid, Order>("orders"));
-        var items = Table<long, Item>("items");
+        if (settings.GetValue<bool>("migrates"))
+            Migrate(
+                2, Items((owner, due) => new DecimalItem(owner, due, Text)),
+                (Item old) => new DecimalItem(old.Owner, old.Due, old.Text),
+                back: item => new Item(item.Owner, (long)item.Due, item.Text));
+        else
+            Items((owner, due) => new Item(owner, due, Text));
         Command((Reserve one) =>
         {
             var product = products[one.Product];
@@ -33,18 +41,25 @@ internal sealed class Reservations : RaftTableMachine
             for (var id = batch.First; id < batch.First + Batch; id++)
                 products.Set(id, new($"product {id}", FirstStock));
         });
-        Command((LoadItems batch) =>
-        {
-            for (var key = batch.First * Gap; key < (batch.First + Batch) * Gap; key += Gap)
-                items.Set(key, new(key, key, Text));
-        });
-        Command((Put one) => items.Set(one.Key, new(one.Owner, one.Due, Text)));
         Query((Find one) => products[one.Product]);
         Query((Scan _) => products.Seek().Take(ScannedRows).Sum(one => (long)one.Value.Stock));
-        Query((Has one) => items.ContainsKey(one.Key));
         Query(
             (Totals _) => (orders.Count, products.Seek().Sum(one => (long)FirstStock - one.Value.Stock)),
             inBackground: true);
+    }
+
+    private RaftTable<long, TItem> Items<TItem>(Func<long, long, TItem> create)
+        where TItem : notnull
+    {
+        var items = Table<long, TItem>("items");
+        Command((LoadItems batch) =>
+        {
+            for (var key = batch.First * Gap; key < (batch.First + Batch) * Gap; key += Gap)
+                items.Set(key, create(key, key));
+        });
+        Command((Put one) => items.Set(one.Key, create(one.Owner, one.Due)));
+        Query((Has one) => items.ContainsKey(one.Key));
+        return items;
     }
 
     public sealed record Product(string Name, int Stock);
@@ -52,6 +67,8 @@ internal sealed class Reservations : RaftTableMachine
     public sealed record Order([RaftIndex] int Customer, int Product, int Count);
 
     public sealed record Item([RaftIndex] long Owner, [RaftIndex] long Due, string Text);
+
+    public sealed record DecimalItem([RaftIndex] long Owner, [RaftIndex] decimal Due, string Text);
 
     [RaftType("reserve")]
     public sealed record Reserve([RaftOnce] Guid Id, int Customer, int Product, int Count) : IRaftCommand<bool>

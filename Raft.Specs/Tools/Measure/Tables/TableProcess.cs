@@ -38,6 +38,7 @@ internal static class TableProcess
         app.MapGet("/flood", (int seconds) =>
             QueryBurst.Flood(seconds, async () => (await shop.TryRead(new Scan())).Outcome));
         app.MapGet("/has", () => shop.Read(new Has(0)));
+        app.MapGet("/version", async () => (await shop.Versions()).Oldest);
         app.MapGet("/totals", async () => await shop.Read(new Totals()) is var all
             ? new[] { all.Orders, all.Reserved }
             : null);

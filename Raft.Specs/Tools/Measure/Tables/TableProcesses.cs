@@ -18,6 +18,9 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     public SortedDictionary<int, HostProcess> Running { get; } = [];
 
+    /// <summary>Whether the next processes get the release with a migration.</summary>
+    public bool Migrates { get; set; }
+
     public string DataOf(int node) => Path.Combine(Folder, $"n{node}");
 
     public string AddressOf(int node) => $"127.0.0.1:{_peers[node]}";
@@ -27,6 +30,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
         File.WriteAllText($"{DataOf(node)}.json", JsonSerializer.Serialize(new
         {
             urls = UrlOf(node),
+            migrates = Migrates,
             raft = new
             {
                 node = $"n{node}",

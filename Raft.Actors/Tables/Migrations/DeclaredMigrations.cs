@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>One call of <c>Migrate</c>.</summary>
+/// <param name="Version">The version whose activation starts the copy.</param>
+/// <param name="Source">The table in its old form.</param>
+/// <param name="Targets">The tables that get its rows.</param>
+/// <param name="Function">The user's function, which shows the build that it belongs to.</param>
+internal sealed record Migration(int Version, TableAccess Source, TableAccess[] Targets, Delegate Function)
+{
+    /// <summary>Converts in both directions, so that the table serves until the switch; or null.</summary>
+    public RowConverter? Converter => Copy is null ? Targets[0].Converter : null;
+
+    /// <summary>Without a converter: gets the key and the row of the source, and sets rows of the targets.</summary>
+    public Action<object, object>? Copy { get; init; }
+}
+
+/// <summary>
+/// The migrations of a release. All those of one version are one job, which copies one source after the other into
+/// hidden tables, and then switches to them in one entry. So a release has one schema before each switch, and one after
+/// the last.
+/// </summary>
+internal sealed class DeclaredMigrations
+{
+    private const int MaxCached = 8;
+
+    private readonly List<Migration> _all = [];
+    private readonly ConcurrentDictionary<(int Version, CopyPlace Place), HiddenTables> _hidden = [];
+    private TableSchema _schema = null!;
+
+    public IEnumerable<Migration> All => _all;
+
+    /// <summary>The versions that have migrations, in order.</summary>
+    public IEnumerable<int> Versions => _all.Select(one => one.Version).Distinct().Order();
+
+    /// <summary>
+    /// Differs between two builds whose functions may differ. A copy begins again when another build leads, so no table
+    /// has the rows of two functions.
+    /// </summary>
+    public long Build { get; set; }
+
+    public IEnumerable<Migration> Of(int version) => _all.Where(one => one.Version == version);
+
+    /// <exception cref="InvalidOperationException">A table has a migration already.</exception>
+    public void Add(Migration migration)
+    {
+        var (names, isCopy) = (NamesIn(migration).ToList(), migration.Converter is null);
+        if (_all.Find(other => other.Source.Name == migration.Source.Name || (NamesIn(other).Intersect(names).Any()
+                && (other.Version != migration.Version || !isCopy || other.Converter is not null))) is { } earlier)
+            throw new InvalidOperationException(
+                $"The table {NamesIn(earlier).Intersect(names).First()} has two migrations. Complete that of version "
+                + $"{earlier.Version} first, and replace its line with Succeeds({earlier.Version})");
+        _all.Add(migration);
+        foreach (var table in isCopy ? migration.Targets.Append(migration.Source) : migration.Targets)
+            table.MigratesAt = migration.Version;
+    }
+
+    /// <summary>One step for each table that a version replaces, removes or creates.</summary>
+    public IEnumerable<TableStep> Steps() => (
+        from migration in _all
+        from name in NamesIn(migration)
+        group migration by (migration.Version, name) into same
+        select new TableStep(same.Key.Version, StepKind.Migrate, same.Key.name)
+        {
+            KeptLists = same.First().Converter is { } converter ? ["", .. converter.SharedLists] : [],
+        }).OrderBy(step => step.Path, StringComparer.Ordinal);
+
+    /// <summary>The tables that are stored when the migrations up to a version are complete.</summary>
+    public IEnumerable<TableAccess> StoredAt(int completeVersion, IEnumerable<TableAccess> declared) => declared
+        .Where(table => table.MigratesAt <= completeVersion)
+        .Concat(_all.Where(one => one.Version > completeVersion).Select(one => one.Source));
+
+    /// <summary>Refuses the lines of a constructor that contradict its migrations.</summary>
+    public void Check(List<TableAccess> tables, List<TableAccess> formers, List<TableStep> others)
+    {
+        if (formers.Find(former => !_all.Exists(one => one.Source == former)) is { } unused)
+            throw new InvalidOperationException($"Former<…>(\"{unused.Name}\") needs a Migrate that copies from it");
+        if (tables.Find(table => _all.Exists(one => one.Source.Name == table.Name && one.Version != table.MigratesAt))
+            is { } kept)
+            throw new InvalidOperationException(
+                $"The migration from {kept.Name} replaces that table, so list the new one in its argument into");
+        if (Versions.Count() >= TableSchema.MaxStages)
+            throw new InvalidOperationException(
+                $"A release can have migrations of {TableSchema.MaxStages - 1} versions. Replace the complete ones "
+                + "with Succeeds(theirVersion)");
+        foreach (var (step, migration) in Steps().SelectMany(_ => others, (migration, step) => (step, migration)))
+        {
+            if (step.Path.Split('.', '(', '[')[0] == migration.Path
+                && (step.Kind == StepKind.Fill || step.Version > migration.Version))
+                throw new InvalidOperationException(
+                    $"{step} and {migration} change the same table. Complete the earlier one first, and replace its "
+                    + "line with Succeeds. Or let the migration do the work of both");
+        }
+    }
+
+    /// <summary>The constructor has ended.</summary>
+    public void Close(TableSchema schema, Type machine)
+    {
+        _schema = schema;
+        var hash = FieldHash.Empty.And(machine.FullName).And(schema.HashOfMigrated());
+        var code = _all.SelectMany(one => one.Targets.Select(table => table.RowType.Module)
+            .Append(one.Source.RowType.Module).Append(one.Function.Method.Module)).Append(machine.Module);
+        Build = (long)(code.Aggregate(hash, (sum, module) => sum.And(module.ModuleVersionId.ToByteArray())).Value >> 1);
+    }
+
+    /// <summary>Finds the place for a new copy. Also returns the catalog in which its ids are taken.</summary>
+    public (CopyPlace Place, TableCatalog Next) Reserve(TableCatalog catalog, int version)
+    {
+        var (next, targets) = (catalog.Next(catalog.Root, catalog.Indexes), TargetsOf(version).ToList());
+        var place = new CopyPlace(
+            Build, next.Revision, next.LastId + 1, targets.Count, targets.Sum(table => table.Indexes.Count));
+        return (place, next with { LastId = next.LastId + place.Tables + place.Indexes });
+    }
+
+    /// <summary>The catalog in which a complete copy has replaced the old tables.</summary>
+    public TableCatalog Switch(TableCatalog catalog, int version, CopyPlace place) =>
+        catalog.Switch(version, [.. Steps().Where(step => step.Version == version)], HiddenAt(version, place).Catalog);
+
+    /// <summary>The new tables of a version, as this build has them at a place. It is thread-safe.</summary>
+    public HiddenTables HiddenAt(int version, CopyPlace place)
+    {
+        if (_hidden.Count > MaxCached)
+            _hidden.Clear();
+        return _hidden.GetOrAdd((version, place), static (key, all) => new(
+            all._schema.At(key.Version), [.. all.TargetsOf(key.Version).Select(table => table.Name)], key.Place), this);
+    }
+
+    public IEnumerable<TableAccess> TargetsOf(int version) => Of(version).SelectMany(one => one.Targets).Distinct();
+
+    private static IEnumerable<string> NamesIn(Migration migration) =>
+        migration.Targets.Append(migration.Source).Select(table => table.Name).Distinct();
+}
+
+/// <summary>Where a copy writes. Any build can erase it, and its own build knows the rest from its code.</summary>
+/// <param name="Build">See <see cref="DeclaredMigrations.Build"/>.</param>
+/// <param name="Revision">The revision of the catalog that has reserved the ids.</param>
+/// <param name="FirstId">The id of the first table. Those of the others follow, and then those of the indexes.</param>
+/// <param name="Tables">The number of tables.</param>
+/// <param name="Indexes">The number of indexes.</param>
+internal sealed record CopyPlace(long Build, long Revision, long FirstId, int Tables, int Indexes)
+{
+    public static CopyPlace Read(ref CompactReader from) =>
+        new(from.Number(), from.Number(), from.Number(), (int)from.Number(), (int)from.Number());
+
+    public CompactWriter WriteTo(CompactWriter to) =>
+        to.Number(Build).Number(Revision).Number(FirstId).Number(Tables).Number(Indexes);
+}
+
+/// <summary>The tables that a copy fills. Nothing else sees them, because the catalog lacks them.</summary>
+internal sealed class HiddenTables
+{
+    private readonly Dictionary<string, BoundTable> _bound;
+
+    /// <param name="schema">The release after the switch.</param>
+    /// <param name="names">The names of the tables.</param>
+    /// <param name="place">Their ids.</param>
+    public HiddenTables(TableSchema schema, ImmutableArray<string> names, CopyPlace place)
+    {
+        var before = TableCatalog.Empty with { Revision = place.Revision - 1, LastId = place.FirstId - 1 };
+        var shapes = names.Select(name => schema.DeclaredRoot.Find(name)!.AddedAt(place.Revision));
+        Catalog = before.Next(
+            before.Root with { Parts = [.. shapes] }, schema.Indexes.Where(index => names.Contains(index.Table)));
+        _bound = Catalog.Tables.ToDictionary(table => table.Name, table => BoundTable.Of(Catalog, table, schema.Root));
+    }
+
+    /// <summary>A catalog that has only these tables.</summary>
+    public TableCatalog Catalog { get; }
+
+    public BoundTable this[string table] => _bound[table];
+}

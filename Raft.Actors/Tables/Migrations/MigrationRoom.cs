@@ -1,0 +1,70 @@
+using Raft.Actors.Driver;
+using Raft.Actors.Memory;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Whether a node has room for the background work of its tables. A copy pauses like a build when it has not, but some
+/// tables wait for its end. So each member judges beforehand whether the whole copy would fit.
+/// </summary>
+internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageStore images)
+{
+    private static readonly TimeSpan MeasureEvery = TimeSpan.FromSeconds(1);
+
+    private (TimeSpan At, long Bytes) _pending = (TimeSpan.MinValue, 0);
+
+    /// <summary>What this node tells its leader.</summary>
+    public Shortage Shortage => !node.HasState ? 0
+        : (Lacks(0) ? Shortage.Disk : 0) | (PendingBytes is > 0 and var bytes && Lacks(bytes) ? Shortage.Copy : 0);
+
+    /// <summary>Why builds, fills and copies must leave the remaining room to the commands, or null.</summary>
+    public string? WhyPaused =>
+        node.Applier.StateBytes >= MaxStateBytes ? "the state is near raft.max-state-size"
+        : MemberShortOf(Shortage.Disk) is { } member ? $"the disk of {member} is almost full"
+        : null;
+
+    private long MaxStateBytes => node.Settings.MaxStateBytes / 16 * 15;
+
+    private long PendingBytes
+    {
+        get
+        {
+            if (tables.Binding.Schema == tables.Schema)
+                return 0;
+            if (node.Now - MeasureEvery >= _pending.At)
+                _pending = (node.Now, BytesOfCopies(int.MaxValue));
+            return _pending.Bytes;
+        }
+    }
+
+    /// <inheritdoc cref="MigrationCheck.BytesOfCopies"/>
+    public long BytesOfCopies(int version) => tables.BytesOfCopies(version);
+
+    /// <summary>Why a version must not be activated, or null.</summary>
+    public string? RefusalOfActivation(int version)
+    {
+        if (BytesOfCopies(version) is not (> 0 and var bytes))
+            return null;
+        var lacking = node.Applier.StateBytes + bytes >= MaxStateBytes ? "raft.max-state-size has"
+            : MemberShortOf(Shortage.Copy) is { } member ? $"the disk of {member} has"
+            : null;
+        return lacking is null ? null : FormattableString.Invariant(
+            $"the migration needs room for a copy of about {(bytes >> 20) + 1} MiB beside the present tables, and ")
+            + $"{lacking} less than that to spare. Nothing has changed: make room, and activate it again";
+    }
+
+    /// <summary>Why this node has no room for the scratch copy of a dry run, or null.</summary>
+    public string? RefusalOfTrial(int version) =>
+        tables.TrialWrites(version) && node.Applier.StateBytes + BytesOfCopies(version) is var bytes && Lacks(bytes)
+            ? FormattableString.Invariant(
+                $"the disk of {node.Settings.Node} has no room for a scratch copy of {(bytes >> 20) + 1} MiB. Make ")
+                + "room, or try a backup with RaftCatalog.Verify"
+            : null;
+
+    private NodeId? MemberShortOf(Shortage kind) =>
+        Shortage.HasFlag(kind) ? node.Settings.Node : node.Memory.MemberShortOf(kind);
+
+    private bool Lacks(long moreBytes) => images.FreeBytes
+        < DiskPlan.FreeForWork(node.Applier.StateBytes, node.Applier.UncommittedBytes) + DiskPlan.ForRows(moreBytes);
+}

@@ -1,0 +1,170 @@
+using System.Text.Json;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The two functions of a migration with <c>back</c>. Until the switch only the old form is stored, so an earlier
+/// release can come back: each row is converted when a handler reads it, and converted back when a handler sets it.
+/// </summary>
+internal sealed class RowConverter
+{
+    private readonly TableRelease _release;
+    private readonly TableAccess _table;
+    private readonly Func<object, object?> _convert, _back;
+
+    /// <summary>The indexes that both records have, with the members that they sort by.</summary>
+    private readonly List<(TableIndex Index, StoredMember[] Old, StoredMember[] New)> _shared;
+
+    public RowConverter(
+        TableRelease release, TableAccess former, TableAccess table, Func<object, object?> convert,
+        Func<object, object?> back)
+    {
+        (_release, Former, _table, _convert, _back) = (release, former, table, convert, back);
+        _shared =
+        [
+            .. from own in table.Indexes
+               from old in former.Indexes.Where(one => LayoutOf(former, one.Index) == LayoutOf(table, own.Index))
+               select (own.Index, old.Members, own.Members),
+        ];
+
+        static string LayoutOf(TableAccess table, TableIndex index) => string.Join(
+            ',', index.Columns.Select(name => TableCatalog.LayoutOf(TableCatalog.ColumnOf(table.Shape, name))));
+    }
+
+    /// <summary>The table with the old record.</summary>
+    public TableAccess Former { get; }
+
+    /// <summary>The lists whose order the switch does not change: see <see cref="TableStep.KeptLists"/>.</summary>
+    public IEnumerable<string> SharedLists => _shared.Select(one => string.Join(',', one.Index.Columns));
+
+    private JsonFormat Format => _release.Format;
+
+    /// <summary>Whether the old form's index can answer for one of the new record.</summary>
+    public bool Shares(TableIndex index) => _shared.Exists(one => one.Index == index);
+
+    /// <summary>Converts a row. It is thread-safe.</summary>
+    /// <exception cref="CommandFailedException">The function has failed.</exception>
+    public object Convert(object old)
+    {
+        var row = Call(_convert, old, "its migration");
+        foreach (var (index, before, after) in _shared)
+        {
+            for (var at = 0; at < before.Length; at++)
+            {
+                if (!AreEqual(before[at], old, after[at], row))
+                    throw new CommandFailedException(
+                        $"its migration changes {index.Columns[at]}, so a search would use the old value. Remove that "
+                        + $"[RaftIndex] from {Former.RowType.Name}, so that searches wait for the switch");
+            }
+        }
+
+        return row;
+    }
+
+    /// <summary>Converts a row for the copy, which must store what handlers have seen until then.</summary>
+    public object ConvertTwice(object old) => Convert(old) is var row && IsRepeatable(old, row)
+        ? row
+        : throw new CommandFailedException(
+            "its migration gives two different results. It must not use the clock or random values");
+
+    /// <summary>The row that a handler reads.</summary>
+    public object Read(TableTransaction tables, Row stored)
+    {
+        var old = Former.RowIn(tables, stored);
+        try
+        {
+            return Convert(old);
+        }
+        catch (CommandFailedException failed)
+        {
+            throw tables.RefuseOnAllNodes(
+                $"the row {TableRow.Of(stored).KeyText} of {_table.Name} cannot be read, because {failed.Message}");
+        }
+    }
+
+    /// <summary>The old record for a row that a handler sets.</summary>
+    /// <param name="tables">The transaction.</param>
+    /// <param name="replaced">The stored row with that key, or null.</param>
+    /// <param name="row">The new record.</param>
+    public object Back(TableTransaction tables, Row? replaced, object row)
+    {
+        var wanted = StoredJson.Parse(Format.WriteValue(row, _table.RowType));
+        var before = replaced is null ? null : Former.RowIn(tables, replaced);
+        string problem;
+        try
+        {
+            var old = WithUnconverted(Call(_back, row, "back"), before);
+            if (StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table)))
+                return old;
+            problem = $"{Former.RowType.Name} cannot hold one of its values";
+        }
+        catch (CommandFailedException failed)
+        {
+            problem = failed.Message;
+        }
+
+        throw tables.RefuseOnAllNodes(
+            $"this row of {_table.Name} cannot be stored before the migration of version {_table.MigratesAt} is "
+            + $"activated and complete, because {problem}");
+    }
+
+    private bool IsRepeatable(object old, object row) => Convert(old) is var again
+        && (again.Equals(row) || StoredJson.AreEqual(JsonOf(row, _table), JsonOf(again, _table)));
+
+    /// <summary>
+    /// Keeps what the migration discards, as long as the command has not changed it. An earlier release needs it after
+    /// a rollback, and so does a corrected function.
+    /// </summary>
+    private object WithUnconverted(object next, object? before)
+    {
+        if (before is null || RoundTrip(before) is not { } seen || seen.Equals(before))
+            return next;
+        var merged = UnconvertedValues.Keep(JsonOf(before, Former), JsonOf(seen, Former), JsonOf(next, Former))
+            ?? throw new CommandFailedException(
+                $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
+                + "discards, and an earlier release would lose them");
+        var (value, problem) = Format.Read("", merged, Former.RowType);
+        return value ?? throw new CommandFailedException(problem);
+    }
+
+    /// <summary>Null for a row on which the functions fail. A command may replace it.</summary>
+    private object? RoundTrip(object old)
+    {
+        try
+        {
+            return Call(_back, Call(_convert, old, ""), "");
+        }
+        catch (CommandFailedException)
+        {
+            return null;
+        }
+    }
+
+    // The scope hides the tables and the command's context: a reader of the feed has neither.
+    private object Call(Func<object, object?> function, object row, string name)
+    {
+        using var scope = new HandlerScope(_release.Handlers, PendingWork.Empty, null);
+        try
+        {
+            return function(row) ?? throw new InvalidOperationException("The function has returned null");
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            throw new CommandFailedException($"{name} threw {broken.GetType().Name}: {broken.Message}");
+        }
+    }
+
+    private JsonElement JsonOf(object row, TableAccess table) =>
+        StoredJson.Parse(Format.WriteValue(row, table.RowType, refusesNull: false));
+
+    private bool AreEqual(StoredMember before, object old, StoredMember after, object row)
+    {
+        var (one, other) = (before.Field.GetValue(old), after.Field.GetValue(row));
+        return one is null || other is null || one.GetType() == other.GetType()
+            ? Equals(one, other)
+            : StoredJson.AreEqual(
+                StoredJson.Parse(Format.WriteValue(one, one.GetType())),
+                StoredJson.Parse(Format.WriteValue(other, other.GetType())));
+    }
+}

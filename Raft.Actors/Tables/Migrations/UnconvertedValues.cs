@@ -1,0 +1,74 @@
+using System.Text.Json;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// A three-way merge in the old form of a row. What a command has not changed, as seen through the migration, keeps its
+/// stored value, even if the two functions together would have changed it.
+/// </summary>
+internal static class UnconvertedValues
+{
+    /// <summary>Returns the JSON to store, or null if it would lose a value that the command has left.</summary>
+    /// <param name="stored">The row before the command.</param>
+    /// <param name="seen">The same after the migration and <c>back</c>.</param>
+    /// <param name="next">What <c>back</c> has made of the command's row.</param>
+    public static ReadOnlyMemory<byte>? Keep(JsonElement stored, JsonElement seen, JsonElement next)
+    {
+        var isWhole = true;
+        var json = StoredJson.Write(to => isWhole = Merge(to, stored, seen, next));
+        return isWhole ? json : default(ReadOnlyMemory<byte>?);
+    }
+
+    private static bool Merge(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)
+    {
+        if (StoredJson.AreEqual(seen, next))
+            StoredJson.Copy(to, stored);
+        else if (stored.ValueKind != next.ValueKind || seen.ValueKind != next.ValueKind
+            || StoredJson.AreEqual(stored, seen))
+            StoredJson.Copy(to, next);
+        else if (next.ValueKind == JsonValueKind.Array)
+            return MergeItems(to, [.. stored.EnumerateArray()], [.. seen.EnumerateArray()], next);
+        else if (next.ValueKind == JsonValueKind.Object && NamesOf(stored).SequenceEqual(NamesOf(next))
+            && NamesOf(seen).SequenceEqual(NamesOf(next)))
+            return MergeProperties(to, stored, seen, next);
+        else
+            StoredJson.Copy(to, next);
+        return true;
+    }
+
+    private static bool MergeProperties(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)
+    {
+        var isWhole = true;
+        to.WriteStartObject();
+        foreach (var own in next.EnumerateObject())
+        {
+            to.WritePropertyName(own.Name);
+            isWhole &= Merge(to, stored.GetProperty(own.Name), seen.GetProperty(own.Name), own.Value);
+        }
+
+        to.WriteEndObject();
+        return isWhole;
+    }
+
+    /// <summary>Nothing says which new item an old one has become, so only unchanged items are recognized.</summary>
+    private static bool MergeItems(Utf8JsonWriter to, JsonElement[] stored, JsonElement[] seen, JsonElement next)
+    {
+        var unused = seen.Zip(stored).GroupBy(one => one.First.GetRawText(), one => one.Second)
+            .ToDictionary(same => same.Key, same => new Queue<JsonElement>(same));
+        var hasNew = false;
+        to.WriteStartArray();
+        foreach (var item in next.EnumerateArray())
+        {
+            var known = default(JsonElement);
+            var isKnown = unused.GetValueOrDefault(item.GetRawText())?.TryDequeue(out known) == true;
+            hasNew |= !isKnown;
+            StoredJson.Copy(to, isKnown ? known : item);
+        }
+
+        to.WriteEndArray();
+        return stored.Length == seen.Length && !(hasNew && unused.Any(same =>
+            same.Value.Any(left => !StoredJson.AreEqual(left, JsonElement.Parse(same.Key)))));
+    }
+
+    private static IEnumerable<string> NamesOf(JsonElement record) => record.EnumerateObject().Select(one => one.Name);
+}

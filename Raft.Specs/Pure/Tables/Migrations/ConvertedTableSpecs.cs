@@ -1,0 +1,256 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Migrations;
+
+/// <summary>A migration with <c>back</c>. A step of its copy takes three rows.</summary>
+public sealed class ConvertedTableSpecs : TableBench
+{
+    public ConvertedTableSpecs() => Load(Deploy<OrderV1>(), 10, key => new($"c{key % 3}", key * 150, $"note {key}"));
+
+    [Fact]
+    public void Handlers_see_the_new_record_and_the_old_release_can_come_back_until_the_activation()
+    {
+        var orders = DeployNew();
+        Do(() => orders.Set(1, orders[1] with { Amount = orders[1].Amount + 10.50m }));
+        Do(() => orders.Set(11, new("c0", 7)));
+
+        var old = Deploy<OrderV1>();
+
+        Assert.Equal([new("c1", 1200, "note 1"), new("c0", 700, "")], Read<OrderV1[]>(() => [old[1], old[11]]));
+        Assert.False(Stores("Amount"));
+    }
+
+    [Fact]
+    public void The_switch_leaves_only_the_new_form_which_a_release_without_the_line_reads()
+    {
+        DeployNew();
+        Activate();
+        FinishChores();
+
+        var orders = Deploy<Order>((release, _) => release.Follows(2));
+
+        Assert.Equal((new Order("c1", 1.5m), 10L), Read(() => (orders[1], orders.Count)));
+        Assert.Equal([10, 9], Keys(() => orders.Seek(one => one.Amount).From(13m).Descending()));
+        Assert.False(Stores("Cents") || Stores("note"));
+    }
+
+    [Fact]
+    public void The_old_release_is_locked_out_by_the_activation_and_one_without_the_line_until_the_switch()
+    {
+        DeployNew();
+        Activate();
+
+        Deploy<OrderV1>();
+        Assert.StartsWith("Version 2 is active", Engine.Mismatch);
+        Deploy<Order>((release, _) => release.Follows(2));
+        Assert.Contains("which this data has not completed", Engine.Mismatch);
+    }
+
+    [Fact]
+    public void A_value_that_the_old_record_cannot_hold_waits_for_the_switch_and_is_never_rounded()
+    {
+        var orders = DeployNew();
+
+        Assert.Contains("OrderV1 cannot hold", NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 0.125m)))));
+        Assert.Contains("OverflowException", NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 1e15m)))));
+        Activate();
+        NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 0.125m))));
+        FinishChores();
+        Do(() => orders.Set(1, new("c1", 0.125m)));
+
+        Assert.Equal(0.125m, Read(() => orders[1].Amount));
+    }
+
+    [Fact]
+    public void A_search_by_a_shared_index_goes_on_and_one_by_a_changed_property_waits()
+    {
+        var orders = DeployNew();
+
+        Assert.Equal([3, 6, 9], Keys(() => orders.Seek(one => one.Customer).At("c0")));
+        Assert.Contains("exists only when the migration", Waits(() => Keys(() => orders.Seek(one => one.Amount))));
+    }
+
+    [Fact]
+    public void A_function_that_changes_a_shared_index_is_refused_at_each_such_row()
+    {
+        var orders = DeployNew(old => Convert(old) with { Customer = old.Customer.Replace("c1", "C1") });
+
+        Assert.Contains("Remove that [RaftIndex] from OrderV1", NeedsUpgrade(() => Do(() => _ = orders[1])));
+        Assert.Equal("c2", Read(() => orders[2].Customer));
+    }
+
+    [Fact]
+    public void Rows_that_change_behind_the_cursor_before_it_and_beyond_the_end_arrive_as_they_are_last()
+    {
+        var orders = DeployNew();
+        Activate();
+        Request(TableRequestKind.Chore);
+
+        Do(() =>
+        {
+            orders.Remove(1);
+            orders.Remove(9);
+            var (two, three) = (orders[2], orders[3]);
+            orders.Set(2, three);
+            orders.Set(3, two);
+            foreach (var key in (int[])[0, 7, 99])
+                orders.Set(key, new("new", 100 + key));
+        });
+        var before = Read(() => orders.Seek().ToList());
+        FinishChores();
+
+        Assert.Equal(before, Read(() => orders.Seek().ToList()));
+        Assert.Equal([0, 7, 99], Keys(() => orders.Seek(one => one.Customer).At("new")));
+        Assert.Equal(10, Read(() => orders.Count));
+    }
+
+    [Fact]
+    public void A_function_that_fails_stops_the_copy_until_the_row_is_corrected()
+    {
+        var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
+        Activate();
+        FinishChores();
+
+        Assert.Equal("at 5, its migration threw FormatException: odd", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Equal(1, Engine.Versions.Fills);
+        Do(() => orders.Set(5, new("c2", 99)));
+        ClockMs += 10_000;
+        FinishChores();
+
+        Assert.Equal((0, 99m), (Engine.Versions.Fills, Read(() => orders[5].Amount)));
+    }
+
+    [Fact]
+    public void Another_build_begins_the_copy_again_so_two_functions_never_mix()
+    {
+        DeployNew(old => new(old.Customer, old.Cents / 1000m));
+        Activate();
+        Request(TableRequestKind.Chore);
+
+        var orders = DeployNew();
+        Engine.Migrations.Build++;
+        FinishChores();
+
+        Assert.Equal(Enumerable.Range(1, 10).Select(key => key * 1.5m), Read(() => Amounts().ToList()));
+        Assert.False(Stores("0.15"));
+
+        IEnumerable<decimal> Amounts() => orders.Seek().Select(one => one.Value.Amount);
+    }
+
+    [Fact]
+    public void A_function_that_reads_the_clock_or_a_table_stops_the_copy()
+    {
+        var calls = 0;
+        DeployNew(old => new(old.Customer, ++calls));
+        Activate();
+        FinishChores();
+        Assert.Contains("two different results", Assert.Single(Engine.Symptoms).Detail);
+
+        RaftTable<int, Order> orders = null!;
+        orders = DeployNew(old => new(old.Customer, orders.Count));
+        Assert.Contains("InvalidOperationException", NeedsUpgrade(() => Do(() => _ = orders[1])));
+    }
+
+    [Fact]
+    public void Two_rows_that_collide_in_a_new_unique_index_stop_the_copy()
+    {
+        var old = Deploy<OrderV1>();
+        Do(() => old.Set(8, old[2]));
+        var orders = DeployNew();
+        Activate();
+        FinishChores();
+
+        Assert.Contains("8 has the same values as 2", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("has the same values", Fails(() => Do(() => orders.Set(1, orders[3]))));
+    }
+
+    [Fact]
+    public void A_command_that_is_too_large_in_both_forms_waits_and_so_does_its_timer()
+    {
+        var orders = DeployNew();
+        Activate();
+        Request(TableRequestKind.Chore);
+        Do(() => Machine.Later(new OpenTables.Act()));
+        MaxCommandBytes = 3000;
+
+        Assert.Contains("must wait", Waits(() => Do(() => orders.Set(1, new(new('x', 900), 0)))));
+        Assert.Throws<CommandFailedException>(Tick);
+        Assert.Equal(1, Pending.TimerCount);
+        MaxCommandBytes = 1 << 20;
+        FinishChores();
+        (MaxCommandBytes, ClockMs) = (3000, ClockMs + 10_000);
+        Tick();
+
+        Assert.Equal(900, Read(() => orders[1].Customer.Length));
+    }
+
+    [Fact]
+    public void A_page_token_survives_the_switch_if_the_order_does()
+    {
+        var orders = DeployNew();
+        var (byKey, byIndex) = Read(() => (orders.Seek().Page(4).Next, orders.Seek(one => one.Customer).Page(4).Next));
+        Activate();
+        FinishChores();
+
+        Assert.Equal([5, 6], Keys(() => orders.Seek().Page(2, byKey).Items));
+        Assert.Equal([4, 7], Keys(() => orders.Seek(one => one.Customer).Page(2, byIndex).Items));
+    }
+
+    [Fact]
+    public void A_stored_property_that_the_old_record_lacks_needs_a_drop()
+    {
+        Deploy<Extended>();
+        DeployNew();
+        Assert.Contains("or write Drop(2, \"items.Extra\")", Fails(() => Activate()));
+
+        var orders = DeployNew(more: release => release.Drops("items.Extra"));
+        Activate();
+        FinishChores();
+
+        Assert.Equal(3, Read(() => orders[2].Amount));
+    }
+
+    [Fact]
+    public void A_new_group_begins_with_the_new_record()
+    {
+        var release = new OpenTables(one => one.Migrates<int, OrderV1, Order>(one.Has<int, Order>(), Convert, Back));
+
+        var catalog = release.Engine.Binding.Declared;
+
+        Assert.Equal((2, 2), (catalog.Version, catalog.CompleteVersion));
+        Assert.NotNull(TableCatalog.ColumnOf(catalog.Root.Find("items"), "Amount"));
+    }
+
+    [Fact]
+    public void A_restored_shard_inherits_nothing_from_a_table_in_its_other_form()
+    {
+        var backup = Image();
+        DeployNew();
+        Activate();
+        FinishChores();
+
+        var inspected = Engine.Inspect(new MemoryStream(backup), new ShardCatalog("s-1", Engine.Catalog));
+        using var restored = new MemoryStream();
+        inspected.Copy(new MemoryStream(backup), restored);
+
+        Assert.Null(inspected.Mismatch);
+        Assert.Equal(backup, restored.ToArray());
+    }
+
+    private static Order Convert(OrderV1 old) => new(old.Customer, old.Cents / 100m);
+
+    private static OrderV1 Back(Order order) => new(order.Customer, (int)(order.Amount * 100), "");
+
+    private RaftTable<int, Order> DeployNew(Func<OrderV1, Order>? convert = null, Action<OpenTables>? more = null) =>
+        Deploy<Order>((release, orders) =>
+        {
+            release.Migrates(orders, convert ?? Convert, Back);
+            more?.Invoke(release);
+        });
+
+    private sealed record OrderV1([RaftIndex] string Customer, int Cents, string Note);
+
+    private sealed record Extended([RaftIndex] string Customer, int Cents, string Note, int Extra = 0);
+
+    private sealed record Order([RaftIndex] string Customer, [RaftIndex(Unique = true)] decimal Amount);
+}

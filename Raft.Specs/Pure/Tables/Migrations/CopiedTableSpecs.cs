@@ -1,0 +1,226 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Specs.Pure.Tables.Migrations;
+
+/// <summary>Migrations without <c>back</c>, and dry runs.</summary>
+public sealed class CopiedTableSpecs : TableBench
+{
+    private RaftTable<int, string> _others = null!;
+
+    public CopiedTableSpecs()
+    {
+        var items = DeployOld();
+        Load(items, 10, key => new($"m{key}", [key, -key]));
+        Load(_others, 2, key => $"other {key}");
+    }
+
+    [Fact]
+    public void A_table_with_a_new_key_refuses_requests_until_the_switch_and_the_others_go_on()
+    {
+        var items = DeployRekeyed((_, old) => old.Mail);
+
+        Assert.Contains("run raft activate", Waits(() => Read(() => items.Count)));
+        Do(() => _others.Set(3, "served"));
+        Assert.EndsWith("requests for items are refused.", $"{Engine.Versions}");
+        Activate();
+        Request(TableRequestKind.Chore);
+        Waits(() => Do(() => items.Set("x", 1)));
+        Assert.Equal(
+            [("migration of items to version 2", "running", 3L)],
+            Engine.Summarize().SelectMany(table => table.Work).Select(one => (one.Name, one.State, one.RowsDone ?? 0)));
+        FinishChores();
+
+        Assert.Equal((7, 10L, 3L), Read(() => (items["m7"], items.Count, _others.Count)));
+        Assert.EndsWith("Succeeds(2).", $"{Engine.Versions}");
+    }
+
+    [Fact]
+    public void What_the_old_release_writes_after_a_rollback_is_migrated_too()
+    {
+        DeployRekeyed((_, old) => old.Mail);
+        var old = DeployOld();
+        Do(() => old.Set(11, new("late", [])));
+
+        var items = DeployRekeyed((_, one) => one.Mail);
+        Activate();
+        FinishChores();
+
+        Assert.Equal(11, Read(() => items["late"]));
+    }
+
+    [Fact]
+    public void Two_old_keys_that_give_one_new_key_stop_the_copy_and_a_corrected_release_begins_again()
+    {
+        DeployRekeyed((key, _) => $"k{key % 8}");
+        Activate();
+        FinishChores();
+        Assert.StartsWith("at 9, its migration gives the key k1 to a", Assert.Single(Engine.Symptoms).Detail);
+
+        var items = DeployRekeyed((_, old) => old.Mail);
+        Engine.Migrations.Build++;
+        ClockMs += 10_000;
+        FinishChores();
+
+        Assert.Equal((10L, false), (Read(() => items.Count), Stores("k1")));
+    }
+
+    [Fact]
+    public void Tables_can_be_split_and_merged_with_lookups_and_the_former_ones_are_erased()
+    {
+        (RaftTable<int, string> Names, RaftTable<(int, int), int> Lines) next = (null!, null!);
+        Deploy(release =>
+        {
+            next = (release.Has<int, string>("names"), release.Has<(int, int), int>("lines"));
+            var others = release.Had<int, string>("others");
+            release.Copies(release.Had<int, Item>(), [next.Names, next.Lines], (key, old) =>
+            {
+                next.Names.Set(key, $"{old.Mail} of {others.Count}");
+                foreach (var (at, line) in old.Lines.Index())
+                    next.Lines.Set((key, at), line);
+            });
+            release.Copies(others, [next.Names], (key, old) => next.Names.Set(key, $"{next.Names[key]}, {old[..5]}"));
+        });
+        Activate();
+        FinishChores();
+
+        Assert.Equal(("m2 of 2, other", -4, 20L), Read(() => (next.Names[2], next.Lines[(4, 1)], next.Lines.Count)));
+        Assert.Equal(["names", "lines"], Engine.Summarize().Select(table => table.Name));
+        Assert.False(Stores("other 1") || Stores("Mail"));
+    }
+
+    [Fact]
+    public void A_migration_neither_replaces_a_stored_table_that_it_does_not_copy_nor_changes_another()
+    {
+        Deploy(release =>
+            release.Copies(release.Had<int, Item>(), [release.Has<int, string>("others")], (_, _) => { }));
+        Assert.Contains("the table others is stored already", Fails(() => Activate()));
+
+        DeployRekeyed((key, old) =>
+        {
+            _others.Remove(key);
+            return old.Mail;
+        });
+        Activate();
+        FinishChores();
+
+        Assert.Contains("This code changes others", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Equal(2, Read(() => _others.Count));
+    }
+
+    [Fact]
+    public void A_page_token_does_not_cross_a_change_of_key()
+    {
+        var old = DeployOld();
+        var token = Read(() => old.Seek().Page(2).Next);
+        RaftTable<int, string> items = null!;
+        Deploy(release => release.Copies(
+            release.Had<int, Item>(), [items = release.Has<int, string>()], (key, one) => items.Set(-key, one.Mail)));
+        Activate();
+        FinishChores();
+
+        Assert.Throws<InvalidPageTokenException>(() => Read(() => items.Seek().Page(2, token)));
+    }
+
+    [Theory]
+    [InlineData("needs a Migrate")]
+    [InlineData("list the new one")]
+    [InlineData("has two migrations")]
+    [InlineData("change the same table")]
+    [InlineData("copies from a table of Former")]
+    public void A_constructor_with_contradicting_lines_is_refused(string problem) => Assert.Contains(
+        problem, Assert.Throws<InvalidOperationException>(() => new OpenTables(release =>
+        {
+            var (items, former) = (release.Has<string, int>(), release.Had<int, Item>());
+            if (problem == "copies from a table of Former")
+                release.Copies(items, [items], (_, _) => { });
+            if (problem != "needs a Migrate")
+                release.Copies(former, problem == "list the new one" ? [] : [items], (_, _) => { });
+            if (problem == "has two migrations")
+                release.Copies(former, [items], (_, _) => { });
+            if (problem == "change the same table")
+                release.Drops("items.Gone", version: 3);
+        }).Engine).Message);
+
+    [Fact]
+    public void A_dry_run_names_each_row_that_fails_and_changes_nothing()
+    {
+        DeployRekeyed((key, old) => key == 2 ? throw new FormatException("odd") : key == 7 ? "m1" : old.Mail);
+        var before = Image();
+
+        var report = Try();
+
+        Assert.Equal(2, report.Failures.Length);
+        Assert.EndsWith("fails at 2, its migration threw FormatException: odd", report.Failures[0]);
+        Assert.Contains("fails at 7, its migration gives the key m1 to a second row", report.Failures[1]);
+        Assert.Equal(before, Image());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_dry_run_tries_a_fill_too(bool overwrite)
+    {
+        Deploy<Filled>((release, items) =>
+            release.Fills(items, row => row.Share, (key, _) => 100 / (key % 5), overwrite));
+
+        Assert.Equal(["at 5", "at 10"], Try().Failures.Select(row => row.Split("fails ")[1].Split(',')[0]));
+    }
+
+    [Fact]
+    public void A_dry_run_names_the_rows_that_the_release_cannot_read_or_that_have_an_undeclared_null()
+    {
+        var loose = Deploy<Loose>();
+        Do(() => loose.Set(3, new(null, [])));
+        Do(() => loose.Set(4, new("m", [], Color.Green)));
+        Deploy<Strict>();
+
+        var report = Try(version: 1);
+
+        Assert.Empty(report.Failures);
+        Assert.Collection(
+            report.Warnings, row => Assert.Matches("^In items at 3, .*null", row),
+            row => Assert.Matches("^In items at 4, .*does not know items.Color.Green", row));
+    }
+
+    private TrialReport Try(int version = 2)
+    {
+        var trial = Engine.TrialOf(version, MaxCommandBytes);
+        RowImage<TableHead>.Read(
+            new MemoryStream(Image()), image => _ = trial.Run(image.Head, image.Rows, null).Count());
+        return trial.Result;
+    }
+
+    private RaftTable<int, Item> DeployOld() =>
+        Deploy<Item>((release, _) => _others = release.Has<int, string>("others"));
+
+    private RaftTable<string, int> DeployRekeyed(Func<int, Item, string> keyOf)
+    {
+        RaftTable<string, int> items = null!;
+        Deploy(release =>
+        {
+            (items, _others) = (release.Has<string, int>(), release.Has<int, string>("others"));
+            release.Copies(release.Had<int, Item>(), [items], (key, old) => items.Set(keyOf(key, old), key));
+        });
+        return items;
+    }
+
+    private enum Color
+    {
+        Red,
+        Green,
+    }
+
+    private enum OnlyRed
+    {
+        Red,
+    }
+
+    private sealed record Item(string Mail, RaftList<int> Lines);
+
+    private sealed record Filled(string Mail, RaftList<int> Lines, int? Share = null);
+
+    private sealed record Loose(string? Mail, RaftList<int> Lines, Color Color = Color.Red);
+
+    private sealed record Strict(string Mail, RaftList<int> Lines, OnlyRed Color = OnlyRed.Red);
+}

@@ -1,0 +1,23 @@
+using Raft.Testing.Simulation;
+
+namespace Raft.Specs.Pure.Tables.Migrations;
+
+/// <summary>A sample of <c>./raft simulate --tables --migrations</c>.</summary>
+[LargeData]
+public sealed class MigrationSimulationSpecs
+{
+    [Fact]
+    public void Each_read_agrees_with_the_model_through_migrations_rollbacks_failing_functions_and_faults()
+    {
+        var seen = new HashSet<string>();
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 12, all: 200)))
+        {
+            var failure = SimulationRun.Run(SimulatedMigrations.In(SimulationPlan.Draw(seed), seen)).Failure;
+            Assert.True(failure is null, $"./raft simulate --tables --migrations --seed {seed}: {failure}");
+        }
+
+        string[] always = ["cannot hold", "cannot be read", "exists only when", "waits for the"];
+        string[] rare = ["the same values", "a stuck copy", "an abandoned copy"];
+        Assert.Empty(SpecRun.NightlySize(always, [.. always, .. rare]).Except(seen));
+    }
+}

@@ -1,0 +1,68 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Testing.Schema;
+
+/// <summary>
+/// Does with the catalogs of a schema file what a group would do with a release: the rollout, and the activation of
+/// each version. The group may be at any of the file's versions, so the release must fit each of them.
+/// </summary>
+internal static class SchemaCheck
+{
+    /// <summary>Returns the catalogs after that, from the oldest version that the release supports.</summary>
+    /// <param name="stored">The catalogs of the file, the oldest first; none if there is no file yet.</param>
+    /// <param name="release">The release.</param>
+    /// <exception cref="RaftCatalogException">A node or an activation would refuse the release.</exception>
+    public static List<TableCatalog> After(List<TableCatalog> stored, TableEngine release)
+    {
+        var schema = WithoutQueries(release.Schema);
+        if (stored is [.., var last] && (last.Version > schema.Newest || last.Version < schema.Oldest))
+            Declare(last, schema);
+        var stages = new List<TableCatalog>();
+        var first = Math.Max(schema.Oldest, stored.FirstOrDefault()?.Version ?? 0);
+        for (var version = first; version <= schema.Newest; version++)
+        {
+            var activated = stages is [.., var before] ? Activate(before, schema, release.Migrations) : null;
+            stages.Add(Declare(
+                stored.Find(one => one.Version == version) ?? activated
+                    ?? SchemaFile.At(version, TableCatalog.Empty.Root, [], []),
+                schema));
+        }
+
+        return stages;
+    }
+
+    // No query is stored, and a catalog accepts any change of one.
+    private static TableSchema WithoutQueries(TableSchema schema) => schema with
+    {
+        Root = schema.Root with
+        {
+            Parts = schema.Root.Parts.RemoveAll(
+                part => TableSchema.GroupOf(part) == TableSchema.NameOf(MessageKind.Query, "")),
+        },
+        Earlier = schema.Earlier is { } earlier ? WithoutQueries(earlier) : null,
+    };
+
+    private static TableCatalog Declare(TableCatalog catalog, TableSchema schema)
+    {
+        var binding = new CatalogBinding(catalog, schema);
+        if (binding.Mismatch is { } why)
+            throw new RaftCatalogException($"A node would refuse this release. {why}" + (
+                catalog.Version <= schema.Oldest || catalog.Version > schema.Newest ? ""
+                : $" If no group has activated version {catalog.Version} yet, you can still change it: go back to the "
+                    + "schema file from before that version, and accept the release again."));
+        return new CatalogBinding(binding.WithOwnFacts, schema).Warning is { } warning
+            ? throw new RaftCatalogException(warning)
+            : binding.WithOwnFacts;
+    }
+
+    private static TableCatalog Activate(TableCatalog catalog, TableSchema schema, DeclaredMigrations migrations)
+    {
+        var version = catalog.Version + 1;
+        if (MigrationCheck.Obstacle(migrations, new(catalog, schema), version) is { } obstacle)
+            throw new RaftCatalogException($"The activation of version {version} would be refused: {obstacle}.");
+        var next = catalog.Activate(version, [.. schema.Steps.Where(step => step.Version == version)]);
+        var (place, reserved) = migrations.Reserve(next, version);
+        next = migrations.Switch(reserved, version, place);
+        return SchemaFile.At(version, next.Root, next.Indexes, next.Steps) with { PendingDrops = next.PendingDrops };
+    }
+}

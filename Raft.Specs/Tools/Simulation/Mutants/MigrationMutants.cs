@@ -1,0 +1,37 @@
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Tables.Catalog;
+using Raft.Specs.Pure.Tables.Migrations;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs in the migrations and widenings of tables.</summary>
+internal static class MigrationMutants
+{
+    private const string Simulated = nameof(MigrationSimulationSpecs), Converted = nameof(ConvertedTableSpecs);
+
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        new("migrations: a value is rounded", nameof(RowConverter),
+            "StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table))", "wanted.ValueKind != 0") { Spec = Simulated },
+        new("migrations: back discards a value of the old release", nameof(RowConverter),
+            "|| seen.Equals(before)", "|| seen.Equals(seen)") { Spec = Simulated },
+        new("migrations: a search uses the old values", nameof(RowConverter),
+            "!AreEqual(before[at], old, after[at], row)", "at < 0") { Spec = Converted },
+        new("migrations: a function may read the clock", nameof(RowConverter),
+            "&& IsRepeatable(old, row)", "") { Spec = Converted },
+        new("migrations: a change behind the cursor is lost", nameof(MigrationCopy),
+            "where !isCurrent || job.Misses(row)", "where !isCurrent") { Spec = Simulated },
+        new("migrations: a row that is removed behind the cursor stays", nameof(MigrationCopy),
+            "changed.ForEach(one => Store(one.Migration, one.Row, null));", "") { Spec = Simulated },
+        new("migrations: two builds mix in one copy", nameof(MigrationCopy),
+            "job.Place?.Build == migrations.Build", "job.Place is not null") { Spec = Converted },
+        new("migrations: an abandoned copy stays", nameof(MigrationCopy), ", .. Discard()]", "]") { Spec = Converted },
+        new("migrations: a property that the old record lacks is lost", nameof(MigrationCheck),
+            "part.IsChoice || dropped.Contains(path)", "path.Length > 0") { Spec = Converted },
+        new("migrations: any narrower type counts as a rollback", nameof(CatalogMerge),
+            "!Widenings.IsFormer(stored, own)", "Widenings.Widened(own, stored) is null")
+        {
+            Spec = nameof(WideningSpecs),
+        },
+    ];
+}
