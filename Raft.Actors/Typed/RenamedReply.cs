@@ -12,16 +12,20 @@ internal static class RenamedReply
     /// <param name="sent">The reply.</param>
     /// <param name="seen">The same, after this release has read and written it.</param>
     public static string? In(JsonElement sent, JsonElement seen) =>
-        OnlyIn(sent, seen) is { } unknown && OnlyIn(seen, sent) is { } missing
+        OnlyIn(sent, seen).FirstOrDefault() is { } unknown && OnlyIn(seen, sent).FirstOrDefault() is { } missing
             ? $"it has {unknown}, and this release expects {missing}"
             : null;
 
-    private static string? OnlyIn(JsonElement one, JsonElement other) => ((one.ValueKind, other.ValueKind) switch
-    {
-        (JsonValueKind.Array, JsonValueKind.Array) => one.EnumerateArray().Zip(other.EnumerateArray(), OnlyIn),
-        (JsonValueKind.Object, JsonValueKind.Object) => one.EnumerateObject().Select(part =>
-            !other.TryGetProperty(part.Name, out var same) ? part.Name
-            : OnlyIn(part.Value, same) is { } inner ? $"{part.Name}.{inner}" : null),
-        _ => [],
-    }).FirstOrDefault(name => name is not null);
+    /// <summary>The paths of the properties that only the first value has.</summary>
+    public static IEnumerable<string> OnlyIn(JsonElement one, JsonElement other) =>
+        (one.ValueKind, other.ValueKind) switch
+        {
+            (JsonValueKind.Array, JsonValueKind.Array) =>
+                one.EnumerateArray().Zip(other.EnumerateArray(), OnlyIn).SelectMany(paths => paths),
+            (JsonValueKind.Object, JsonValueKind.Object) => one.EnumerateObject().SelectMany(part =>
+                other.TryGetProperty(part.Name, out var same)
+                    ? OnlyIn(part.Value, same).Select(inner => $"{part.Name}.{inner}")
+                    : [part.Name]),
+            _ => [],
+        };
 }

@@ -195,7 +195,7 @@ internal sealed class TableAccess(
         tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
 
     private static ReadOnlyMemory<byte> Project(
-        TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string>? onHidden = null)
+        TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string> onHidden)
     {
         try
         {
@@ -288,8 +288,8 @@ internal sealed class TableAccess(
 
     private object Read(TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Type type)
     {
-        var (value, problem) =
-            release.Format.Read("", shapes.KnowsAll ? complete : Project(tables, complete, shapes), type);
+        var (value, problem) = release.Format.Read(
+            "", shapes.KnowsAll ? complete : Project(tables, complete, shapes, tables.MeetsHidden), type);
         return value
             ?? throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
     }
@@ -310,6 +310,8 @@ internal sealed class TableAccess(
                 json = old is null
                     ? StoredJson.Complete(json, table.Row.Stored, StoredJson.Present)
                     : StoredJson.Carry(json, table.Complete(TableRow.Of(old)), table.Row);
+            if (!table.Row.KnowsAll && old is not null)
+                StoredJson.Project(json, table.Row, tables.MeetsHidden);
             if (json.Length > TableLimits.RowBytes)
                 throw new CommandFailedException(
                     $"a row of {Name} has {json.Length} bytes, and the limit is {TableLimits.RowBytes}. Move its "

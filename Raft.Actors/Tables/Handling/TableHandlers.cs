@@ -90,7 +90,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         {
             var reply = Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer);
             tables.ThrowIfFailed();
-            return reply;
+            return UnseenValues.Mark(reply, tables.Unseen);
         }
         catch
         {
@@ -139,8 +139,17 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         if (scope.Missing is { } caught)
             throw caught;
         // Nobody could send a timer or the result of an effect again from another release.
-        if (cause == EntryCause.Client)
-            foreign?.Check(tables, before);
+        if (cause != EntryCause.Client)
+            foreign?.Assumed.Clear();
+        foreign?.Check(tables, before);
+        if (tables.Unseen is { } unseen && TypedBytes.JsonIn(written).Span.Contains((byte)':'))
+        {
+            // The reply has a record, whose caller may know more of it.
+            written = cause == EntryCause.Client && AwaitsHandover()
+                ? throw tables.Fail(StoredJson.Unknown($"the property {unseen.Min} of a row"))
+                : UnseenValues.Mark(written, unseen);
+        }
+
         tables.Unfilled?.Fill();
         receipt?.Keep(written);
         return written;

@@ -50,6 +50,13 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>What the present handler has read and set during a fill, or null.</summary>
     public UnfilledRows? Unfilled { get; set; }
 
+    /// <summary>The names of the hidden values in the rows that the handler has read or set, or null.</summary>
+    public SortedSet<string>? Unseen { get; private set; }
+
+    /// <summary>The handler reads or sets a row in which a record has a hidden value.</summary>
+    public void MeetsHidden(Type _, string path) =>
+        (Unseen ??= new(StringComparer.Ordinal)).Add(path[(path.LastIndexOf('.') + 1)..]);
+
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
     public void Writes(Shape own)
     {
@@ -93,7 +100,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        (_removedHidden, Unfilled) = (null, null);
+        (_removedHidden, Unfilled, Unseen) = (null, null, null);
     }
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>

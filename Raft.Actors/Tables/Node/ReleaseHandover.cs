@@ -16,11 +16,12 @@ internal sealed class ReleaseHandover(INodeState node, MemberReleases releases)
     private (long Term, TimeSpan At) _elected;
     private (long Term, TimeSpan Until) _begun;
     private NodeId? _due;
+    private PriorityOffers? _tries;
     private TimeSpan _incompatibleAt = TimeSpan.MinValue;
 
     private Replica Replica => node.Role.Replica;
 
-    private PriorityOffers Tries => field ??= new(Replica.Settings);
+    private PriorityOffers Tries => _tries ??= new(Replica.Settings);
 
     private TimeSpan Patience => Replica.Settings.ElectionTimeoutMax + Replica.LoadScaling.Patience;
 
@@ -51,8 +52,8 @@ internal sealed class ReleaseHandover(INodeState node, MemberReleases releases)
     /// <summary>Called after each turn. Returns the transfer that <see cref="Request"/> has decided, or null.</summary>
     public StartTransfer? TurnEnded()
     {
-        if (Replica.Leader is { } leader)
-            Tries.LeaderElected(leader);
+        if (Replica.Leader is { } leader && leader == _tries?.Unsuccessful)
+            _tries = null;
         if (node.Role is Leader && _elected.Term != node.Ledger.Term)
             _elected = (node.Ledger.Term, node.Now);
         (var next, _due) = (_due, null);
@@ -77,10 +78,12 @@ internal sealed class ReleaseHandover(INodeState node, MemberReleases releases)
     }
 
     /// <inheritdoc cref="Replica.KnowsAsMuch"/>
-    public bool KnowsAsMuch(NodeId member) => releases.NamesOf(member)?.Includes(releases.Own) == true;
+    /// <remarks>A member before 0.8.0 reports no names, and never hands the lead back.</remarks>
+    public bool KnowsAsMuch(NodeId member) => releases.IsSilent(member) || Includes(member);
 
-    private bool KnowsMore(NodeId member) =>
-        KnowsAsMuch(member) && releases.NamesOf(member)!.Count > releases.Own.Count;
+    private bool Includes(NodeId member) => releases.NamesOf(member)?.Includes(releases.Own) == true;
+
+    private bool KnowsMore(NodeId member) => Includes(member) && releases.NamesOf(member)!.Count > releases.Own.Count;
 
     private bool HasPriority(NodeId peer) =>
         node.Ledger.Configuration is var members && members.Voters.Contains(peer) && members.Members[peer].Priority > 0;

@@ -26,6 +26,26 @@ public sealed class DeclaredDefaultSpecs : TableBench
     }
 
     [Fact]
+    public void The_primary_constructor_wins_over_a_longer_one()
+    {
+        Load(Deploy<Order>(), 1, _ => new("DE"));
+
+        var items = Deploy<Helped>();
+
+        Assert.Equal(0, Read(() => items[1].Fee));
+    }
+
+    [Fact]
+    public void Another_constructor_does_not_overrule_an_initializer()
+    {
+        Load(Deploy<Order>(), 1, _ => new("DE"));
+
+        Deploy<Initialized>();
+
+        Assert.Contains("items.Fee", Engine.Mismatch);
+    }
+
+    [Fact]
     public void An_older_command_gets_the_declared_default_and_not_what_another_constructor_passes()
     {
         Deploy(release => release.On((Pay _) => 0));
@@ -79,6 +99,22 @@ public sealed class DeclaredDefaultSpecs : TableBench
             : this($"{code}")
         {
         }
+    }
+
+    private sealed record Helped(string Country, int Fee = 0)
+    {
+        public Helped(char first, char second, int fee = 5)
+            : this($"{first}{second}", fee)
+        {
+        }
+    }
+
+    private sealed record Initialized(string Country)
+    {
+        public Initialized(char first, char second, int fee = 5)
+            : this($"{first}{second}") => Fee = fee;
+
+        public int Fee { get; init; } = 3;
     }
 
     private abstract record Base(decimal Fee = 5);

@@ -47,9 +47,13 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
                 $"a leadership transfer to {_transferee} is in progress"));
         }
         else if ((order.To ?? BestVoter(peers, turn.Now)) is { } to && to != replica.Self && MayLead(to, peers))
-            Begin(to, peers[to], order.Ticket, order.Reason, turn);
+            Begin(to, peers[to], order, turn);
         else
+        {
+            if (order.To == replica.Self)
+                replica.ChosenTerm = replica.Ledger.Term;
             turn.Answer(order.Ticket, new CommandAnswer.Refused(RefusalReason(order.To)));
+        }
     }
 
     /// <summary>
@@ -71,12 +75,13 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
                 continue;
             if (replica.Reluctant.Contains(peer) || (!differs && replica.HasWrongClock(peer)))
                 continue;
-            if (!differs && !replica.KnowsAsMuch(peer))
+            if (!differs && me.Priority > 0 && !replica.KnowsAsMuch(peer))
                 continue;
             if (differs && progress.Match < replica.Ledger.Log.LastIndex)
                 continue;                       // it may wait for a snapshot, which this node does not send
             replica.Offers.Offered(peer, turn.Now);
-            Begin(peer, progress, 0, differs ? "its state differs from the majority" : "its priority is higher", turn);
+            var reason = differs ? "its state differs from the majority" : "its priority is higher";
+            Begin(peer, progress, new(0, peer, reason), turn);
             return;
         }
     }
@@ -131,11 +136,11 @@ internal sealed class LeadershipTransfer(Replica replica, HeartbeatPace pace, Ti
         { } other => $"{other} cannot be the leader: it is not a voter, or its priority is 0",
     };
 
-    private void Begin(NodeId transferee, Progress progress, long ticket, string reason, Turn turn)
+    private void Begin(NodeId transferee, Progress progress, StartTransfer order, Turn turn)
     {
-        turn.Note(new Decision.TransferStarted(transferee, replica.Ledger.Term, reason));
-        (_transferee, _ticket, _term) = (transferee, ticket, replica.Ledger.Term);
-        _isOrdered = reason == StartTransfer.Ordered;
+        turn.Note(new Decision.TransferStarted(transferee, replica.Ledger.Term, order.Reason));
+        (_transferee, _ticket, _term) = (transferee, order.Ticket, replica.Ledger.Term);
+        _isOrdered = order is { To: not null, Reason: StartTransfer.Ordered };
         _until = turn.Now + Settings.ElectionTimeoutMax + replica.LoadScaling.Patience;
         Continue(transferee, progress, turn);
     }

@@ -177,7 +177,7 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
     /// <summary>A request id can have no other default than null, so its record would no longer start.</summary>
     private static bool TryDeclaredDefault(
         JsonTypeInfo contract, JsonPropertyInfo member, StoredMember stored, out object? value) =>
-        DeclaredDefaults.TryFind(contract.Type, member, out value)
+        DeclaredDefaults.TryFind(contract, member, out value)
         && DerivedDefaults.ParameterOf(contract, member) is not { HasDefaultValue: true }
         && (value is null || !MemberMarks.WithInterfaces<RaftOnceAttribute>(contract.Type)
             .Any(once => stored.Declared.Name.Equals(once.On, StringComparison.OrdinalIgnoreCase)));

@@ -3,7 +3,6 @@ using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups;
 using Raft.Specs.Pure.Tables;
 using Raft.Testing;
-using static Raft.Specs.InProcess.Tables.UserTables;
 
 namespace Raft.Specs.InProcess.Tables.Node;
 
@@ -72,6 +71,25 @@ public sealed class ReleaseHandoverSpecs : IDisposable
 
         Assert.IsType<CommandAnswer.NeedsUpgrade>(TryWave());
         Assert.Equal(_old, Cluster.WaitForLeader());
+    }
+
+    [Fact]
+    public void So_does_one_that_was_leading_already()
+    {
+        Cluster.Wait(_old.Group().Client.TransferLeadership(new NodeId(_old.Name), Ward.Limit));
+
+        Assert.IsType<CommandAnswer.NeedsUpgrade>(TryWave());
+    }
+
+    [Fact]
+    public void A_leader_that_gets_priority_0_gives_way_to_a_voter_that_knows_less()
+    {
+        _users.Send(new Wave(), _new);
+
+        Prioritize(_new, 0);
+        _ward.Pass(10);
+
+        Assert.NotEqual(_new, Cluster.WaitForLeader());
     }
 
     [Fact]

@@ -7,7 +7,8 @@ public sealed class KnownNamesSpecs
     [Fact]
     public void A_report_gives_the_names_of_its_release_or_nothing_whichever_catalog_reads_it()
     {
-        var releases = PeopleReleases.All.Select(one => PeopleReleases.Create(one, (_, _) => { }).Engine.Schema);
+        var releases = PeopleReleases.All
+            .Select(one => PeopleReleases.Create(one, (_, _) => { }, key => key).Engine.Schema);
         var (catalogs, schemas) = (new List<TableCatalog> { TableCatalog.Empty }, releases.ToList());
         schemas.ForEach(schema => catalogs.Add(CatalogMerge.Of(catalogs[^1], schema).Next));
 

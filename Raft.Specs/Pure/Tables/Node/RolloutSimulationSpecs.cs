@@ -16,6 +16,8 @@ public sealed class RolloutSimulationSpecs
             Assert.True(failure is null, $"./raft simulate --tables --rollouts --seed {seed}: {failure}");
         }
 
-        Assert.Equal(["an ignored default", "may be meant", "takes the lead", "would erase"], seen.Order());
+        Assert.Equal(
+            ["a refused reply", "a timer", "an ignored default", "may be meant", "takes the lead", "would erase"],
+            seen.Order(StringComparer.Ordinal));
     }
 }

@@ -11,13 +11,14 @@ namespace Raft.Specs.Pure.Tables.Node;
 /// <summary>
 /// Commands that cross releases. Each start of a node draws one of two or three <see cref="PeopleReleases"/>, and each
 /// command has the release of some node. Callers often choose a default. After each committed command, its row must
-/// have every value that the caller has given, and every other value that it had before.
+/// have every value that the caller has given, and every other value that it had before. Each reply with a
+/// row is read by a caller of each release, who must get the stored values or a refusal.
 /// </summary>
 internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
 {
     private const int Keys = 3;
 
-    private static readonly TypedBytes Bytes = TypedBytes.ForStorable(null);
+    private static readonly TypedBytes Bytes = TypedBytes.ForStorable(null, refusesRenames: true);
 
     private readonly int _seed;
     private readonly ISet<string>? _seen;
@@ -29,6 +30,7 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
     private readonly List<Intent> _intents = [];
     private readonly Dictionary<(long Index, long Term), (int Id, Added Leader)> _ran = [];
     private long _frames = 900_000_000;
+    private string? _wrongRead;
 
     public SimulatedRollouts(int seed, ISet<string>? seen = null)
     {
@@ -65,7 +67,8 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         node.Disk.LosesState = files.Clear;
         var release = Fixed?[node.Ordinal]
             ?? _releases[FieldHash.Empty.And(_seed).And(_replicas.Count).Value % (ulong)_releases.Length];
-        var machine = PeopleReleases.Create(release, (at, id) => _ran[(at.Index, at.Term)] = (id, release));
+        var machine = PeopleReleases.Create(
+            release, (at, id) => _ran[(at.Index, at.Term)] = (id, release), key => DefaultsFor(release, key));
         _replicas.Add(_running[node.Id] = new Replica(node, registers, machine, files, release, this));
         return _replicas[^1];
     }
@@ -78,7 +81,12 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
     // As in a process, a sender declares its release before its first command.
     public ReadOnlyMemory<byte> Command(Random random) =>
         _running.Values.ElementAt(random.Next(_running.Count)) is var sender && sender.Engine.IsDeclared
-            ? CommandOf(sender.Release, random)
+            ? random.Next(8) switch
+            {
+                0 => Write(new PeopleReleases.Later(random.Next(Keys))),
+                1 => new MachineEntry(EntryCause.Tick).Write(),
+                _ => CommandOf(sender.Release, random),
+            }
             : sender.Engine.Declaration;
 
     public ReadOnlyMemory<byte> Query(Random random) => default;
@@ -134,17 +142,12 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
     }
 
     /// <summary>An edit that has only defaults.</summary>
-    public ClientCommand Defaults(Added sender)
-    {
-        _intents.Add(new(sender, Kind.Edit, 0, new(0, Mail: false)));
-        var edit = PeopleReleases.Edit(sender, _intents.Count - 1, 0, _intents[^1].Values);
-        return Frame(Bytes.WriteJson(edit, edit.GetType(), Purpose.Command));
-    }
+    public ClientCommand Defaults(Added sender) => Frame(Write(DefaultsFor(sender, key: 0)));
 
     public string? Review(Exception? failure)
     {
         Dispose();
-        return null;
+        return _wrongRead;
     }
 
     public void Dispose() => _replicas.ForEach(replica => replica.Dispose());
@@ -161,6 +164,28 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
             owner.TryGetProperty(name, out var value) ? value.GetInt32() : otherwise;
     }
 
+    private static ReadOnlyMemory<byte> Write(object message) =>
+        Bytes.WriteJson(message, message.GetType(), Purpose.Command);
+
+    private object DefaultsFor(Added sender, int key)
+    {
+        _intents.Add(new(sender, Kind.Edit, key, new(0, Mail: false)));
+        return PeopleReleases.Edit(sender, _intents.Count - 1, key, _intents[^1].Values);
+    }
+
+    private void CheckReply(ReadOnlyMemory<byte> reply, Person stored, Added replier)
+    {
+        foreach (var caller in _releases)
+        {
+            var expected = PeopleReleases.RowOf(caller, stored);
+            var (row, problem) = Bytes.ReadAnswer(reply, expected.GetType());
+            if (row is null ? replier.HasFlag(caller) : !row.Equals(expected))
+                _wrongRead ??= $"a caller with {caller} gets {row ?? problem} from {replier}, and {stored} is stored";
+            if (problem?.Contains("a row has a value there") == true)
+                _seen?.Add("a refused reply");
+        }
+    }
+
     private ClientCommand Frame(ReadOnlyMemory<byte> command) =>
         new(new RegisterCommand(++_frames, _frames, 0, _frames).ToBytes(command.Span));
 
@@ -175,7 +200,7 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         var command = kind == Kind.Edit ? PeopleReleases.Edit(sender, id, key, values)
             : kind == Kind.Save ? PeopleReleases.Save(sender, id, key, values)
             : PeopleReleases.Remove(sender, id, key);
-        return Bytes.WriteJson(command, command.GetType(), Purpose.Command);
+        return Write(command);
 
         T Choose<T>(T usual, T other) => isDefault || random.Next(2) == 0 ? usual : other;
     }
@@ -196,6 +221,10 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         if (intent.Kind == Kind.Remove)
             return rows.Remove(intent.Key);
         var (stored, expected) = (PersonIn(result), Expected(intent, ran.Leader, rows.GetValueOrDefault(intent.Key)));
+        if (result.Cause.Cause == EntryCause.Client)
+            CheckReply(result.Reply, stored, ran.Leader);
+        else
+            _seen?.Add("a timer");
         return stored == expected
             ? rows.SetItem(intent.Key, stored)
             : throw new CheckFailed($"at {context.Index}, {intent} on {ran.Leader} stores {stored}, not {expected}");
@@ -241,6 +270,9 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         {
             if (!run._rows.ContainsKey(context.Index))
                 run._rows[context.Index] = run.After(run._rows[Position], context, result);
+            var key = (int)(context.Index % Keys);
+            if (Engine.Fit == TableFit.Fits && run._rows[context.Index].GetValueOrDefault(key) is { } stored)
+                run.CheckReply(Machine.Query(Write(PeopleReleases.Load(key))), stored, release);
         }
 
         protected override void HandsOver() => run.Handovers++;

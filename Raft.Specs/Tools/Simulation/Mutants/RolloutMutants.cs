@@ -21,7 +21,7 @@ internal static class RolloutMutants
         new("rollouts: a failed handover is repeated at once", nameof(ReleaseHandover),
             "Tries.Offered(next, now);", "") { Spec = nameof(HandoverSpecs) },
         new("rollouts: a priority hands the lead back", nameof(LeadershipTransfer),
-            "!differs && !replica.KnowsAsMuch(peer)", "peer == replica.Self")
+            "!differs && me.Priority > 0 && !replica.KnowsAsMuch(peer)", "peer == replica.Self")
         {
             IsForSpecs = true, Spec = nameof(HandoverSpecs),
         },
@@ -30,6 +30,12 @@ internal static class RolloutMutants
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 &&", "Assumed.Count < 0 &&") { Spec = Simulated },
         new("rollouts: an older timer waits for ever", nameof(TableHandlers),
-            "if (cause == EntryCause.Client)", "if (cause != EntryCause.Tick)") { Spec = nameof(ForeignCommandSpecs) },
+            "foreign?.Assumed.Clear();", "foreign?.Assumed.TrimExcess();") { Spec = nameof(ForeignCommandSpecs) },
+        new("rollouts: a timer's chosen default leaves a hidden value", nameof(TableHandlers),
+            "foreign?.Assumed.Clear();", "foreign = null;") { Spec = Simulated },
+        new("rollouts: a query's reply hides a value", nameof(TableHandlers),
+            "UnseenValues.Mark(reply, tables.Unseen)", "reply") { Spec = Simulated },
+        new("rollouts: a command's reply hides a value", nameof(TableHandlers),
+            "UnseenValues.Mark(written, unseen)", "written") { Spec = Simulated },
     ];
 }
