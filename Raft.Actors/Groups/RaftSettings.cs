@@ -87,6 +87,7 @@ public sealed record RaftSettings : NodeSettings
             IgnoresOtherData = read.Switch("ignore-other-data"),
             AcceptsLostEntries = read.Switch("accept-lost-entries"),
             VotesByMark = read.Switch("vote-by-mark"),
+            KeepsDiskReserve = read.Switch("keep-disk-reserve"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),

@@ -36,6 +36,9 @@ public record NodeSettings
     /// <summary>Whether a node that has lost entries votes as in 0.7.0, where most did not wait for a bound.</summary>
     internal bool VotesByMark { get; init; }
 
+    /// <summary>Whether a leader refuses new data for a lack of <see cref="DiskRoom"/>.</summary>
+    internal bool KeepsDiskReserve { get; init; }
+
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 

@@ -18,7 +18,8 @@ internal static class TableGrowth
         var growth = rows.Changes.All.Where(row => MetaRows.KindOf(row) == MetaKind.Size)
             .Sum(size => BytesIn(size.Value) - BytesIn(rows.Find(size, before)?.Value ?? default));
         var newWork = PendingWorkRows.Between(work, work).Where(row => !row.IsDeleted && rows.Find(row) is null);
-        if (growth > 0 || (growth == 0 && newWork.Any()))
+        var receipts = rows.Changes.All.Where(row => row.Table == TableHead.Receipts && rows.Find(row, before) is null);
+        if (growth > 0 || (growth == 0 && newWork.Concat(receipts).Any()))
             throw tables.Fail(TableFailure.NotNow(full));
     }
 

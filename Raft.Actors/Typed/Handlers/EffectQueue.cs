@@ -47,7 +47,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
                 var next = lane.Dequeue(nowMs);
                 if (work.Has(next.Effect.Id))
                 {
-                    lane.Began(next);
+                    lane.Began(next, nowMs);
                     begun.Add(next);
                     shown?.Set(next.Effect.Id, new(next.Number, true, _problems.GetValueOrDefault(next.Effect.Id)));
                 }
@@ -62,7 +62,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     /// <summary>Ends an attempt. After a problem the next one follows, with twice the pause of the last one.</summary>
     public void Ended(EffectAttempt attempt, string? problem, long nowMs)
     {
-        _lanes[attempt.Effect.Kind].Ended(attempt);
+        _lanes[attempt.Effect.Kind].Ended(attempt, problem is not null, nowMs);
         if (problem is null)
         {
             Forget(attempt.Effect.Id);

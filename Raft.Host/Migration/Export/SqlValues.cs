@@ -78,7 +78,7 @@ internal static class SqlValues
 
     /// <summary>Whether a number is no 64-bit integer, and has more than the 15 digits that a double keeps.</summary>
     public static bool IsRounded(ReadOnlySpan<byte> number) =>
-        number.Trim("-0."u8) is var digits && digits.Length - digits.Count((byte)'.') > 15
+        number.Trim("-0."u8) is var digits && (digits.Length - digits.Count((byte)'.') > 15 || number.Length > 308)
         && !long.TryParse(number, CultureInfo.InvariantCulture, out _);
 
     private static DateTime Local(string text) =>

@@ -129,7 +129,7 @@ public sealed class TableDiskSpecs : IDisposable
     [Fact]
     public void Disks_that_fill_together_refuse_new_data_while_reads_and_deletions_go_on()
     {
-        var users = new UserTables(_ward);
+        var users = new UserTables(_ward, hocon: "raft.keep-disk-reserve = on");
         users.Send(new Put(1, "ana", Length: 200_000));
         users.Send(new Put(2, "bob"));
         foreach (var node in Cluster.Nodes)
@@ -147,13 +147,27 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
-    public void Changes_are_saved_before_they_outgrow_a_small_disk()
+    public void Unless_an_operator_asks_for_that_they_only_warn()
     {
         var users = new UserTables(_ward, nodes: 1);
-        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 10 << 20;
+        users.Send(new Put(1, "ana", Length: 200_000));
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 50_000;
+        _ward.Pass(5);
+
+        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        Assert.Equal(ProblemCode.DiskLow, _ward.Leader.Group().Problems().Single().Code);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(1)]
+    public void Changes_are_saved_before_they_or_their_log_outgrow_a_small_disk(int rows)
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 5 << 20;
 
         for (var key = 1; key <= 15; key++)
-            users.Send(new Put(key, "", Length: 200_000));
+            users.Send(new Put(key % rows, $"{key}", Length: 200_000));
 
         Assert.NotEqual(0, Cluster.Wait(_ward.Leader.Group().Client.Status(Ward.Limit)).SnapshotIndex);
     }

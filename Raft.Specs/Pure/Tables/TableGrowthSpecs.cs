@@ -9,7 +9,7 @@ public sealed class TableGrowthSpecs : TableBench
 
     public TableGrowthSpecs()
     {
-        _items = Deploy<string>();
+        _items = Deploy<string>((release, items) => release.On((Once once) => items.Remove(once.Key)));
         Load(_items, 3, _ => "some text");
         WhyFull = "no room";
     }
@@ -41,6 +41,14 @@ public sealed class TableGrowthSpecs : TableBench
     }
 
     [Fact]
+    public void A_receipt_counts_unless_its_command_shrinks_the_tables()
+    {
+        Waits(() => Send(new Once(9)));
+
+        Assert.Equal((true, true), (Send(new Once(1)), Send(new Once(1))));
+    }
+
+    [Fact]
     public void A_timer_that_adds_a_row_waits_until_there_is_room()
     {
         WhyFull = null;
@@ -55,4 +63,7 @@ public sealed class TableGrowthSpecs : TableBench
         Tick();
         Assert.Equal((0, 4), (Pending.TimerCount, Read(() => _items.Count)));
     }
+
+    [RaftType("once")]
+    private sealed record Once([RaftOnce] int Key) : IRaftCommand<bool>;
 }

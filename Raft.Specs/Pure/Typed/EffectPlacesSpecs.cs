@@ -23,6 +23,21 @@ public sealed class EffectPlacesSpecs
     }
 
     [Fact]
+    public void A_backlog_for_a_silent_receiver_delays_a_new_effect_by_one_timeout()
+    {
+        var queue = new EffectQueue(_ => 16);
+        Emit(160);
+        var hanging = queue.Take(_work, 0);
+        Emit(1);
+        Assert.Empty(queue.Take(_work, 10));
+
+        hanging.ForEach(attempt => queue.Ended(attempt, "it has timed out", 30_000));
+
+        Assert.Equal(
+            [.. Enumerable.Range(17, 8), 161], queue.Take(_work, 30_000).Select(one => (int)one.Effect.Id.Index));
+    }
+
+    [Fact]
     public void Retries_and_new_effects_take_turns_in_a_single_place()
     {
         var queue = AfterFailures(places: 1, failed: 10);

@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Keeps a group from filling its disks. A node with a full disk stops, which the others survive. But equal disks fill
 /// together, and then even reads would end. So the leader refuses commands that add data once the voters that still
-/// have room are no majority.
+/// have room are no majority. A group can live on such disks for a long time, so an operator has to ask for this.
 /// </summary>
 internal sealed class DiskRoom(INodeState node, IImageStore images)
 {
@@ -22,7 +22,8 @@ internal sealed class DiskRoom(INodeState node, IImageStore images)
 
     /// <summary>Why this leader refuses commands that add data, or null.</summary>
     public string? WhyFull =>
-        (Shortage != 0 || node.Memory.MemberShortOf(Shortage.DiskFull) is not null) && node.Role is Leader leader
+        node.Settings.KeepsDiskReserve && node.Role is Leader leader
+        && (Shortage != 0 || node.Memory.MemberShortOf(Shortage.DiskFull) is not null)
             ? WhyNoMajority(leader)
             : null;
 

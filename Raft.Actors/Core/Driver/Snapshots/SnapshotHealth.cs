@@ -24,10 +24,11 @@ internal sealed class SnapshotHealth(
 
     /// <summary>
     /// The changes that must be saved before further ones, or 0: see <see cref="DiskPlan.ChangesFillDisk"/>. Nothing
-    /// waits for a snapshot that fails.
+    /// waits for a snapshot that fails. Updates of a few rows make few changes, but they fill the journal.
     /// </summary>
     public long ChangesAheadOfTheDisk =>
-        node.HasState && node.Applier.UncommittedBytes is > 0 and var changed && (Failure ?? changes.Failure) is null
+        node.HasState && node.Applier.UncommittedBytes is > 0 and var rows && (Failure ?? changes.Failure) is null
+        && Math.Max(rows, pace.UnsavedBytes / 2) is var changed
         && DiskPlan.ChangesFillDisk(images.FreeBytes, node.Applier.StateBytes, changed)
             ? changed
             : 0;

@@ -30,6 +30,7 @@ internal static class OverloadMutants
         new("overload: reports keep SQLite's log by taking turns", nameof(PinnedLog),
             "_slowKinds.UnionWith(slow);", "_slowKinds.Clear(); _slowKinds.UnionWith(slow);") { Spec = Reads },
         new("overload: retries take all places", nameof(EffectLane), "places / 2", "places") { Spec = Effects },
+        new("overload: a backlog takes all places", nameof(EffectLane), "> SlowMs", "< -SlowMs") { Spec = Effects },
         new("overload: one full disk stops the writes of all", nameof(DiskRoom),
             "2 * voters.Except(full).Except(silent).Count > voters.Count", "silent.Count() > voters.Count")
         { Spec = Disks },
