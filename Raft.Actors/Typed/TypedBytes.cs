@@ -250,17 +250,14 @@ internal sealed class TypedBytes
     public Decoded ReadAnswer(ReadOnlyMemory<byte> written, Type expected) =>
         _refusesRenames ? ReadUnlessRenamed(written, expected) : Read(written, expected, Purpose.Answer);
 
-    /// <summary>The same, but not a <see cref="RenamedReply"/>, or one that lacks <see cref="UnseenValues"/>.</summary>
+    /// <summary>The same, but a <see cref="RenamedReply"/> cannot be read.</summary>
     public Decoded ReadUnlessRenamed(ReadOnlyMemory<byte> written, Type expected)
     {
-        var unseen = UnseenValues.In(written);
-        if (unseen.Count == 0 && Read(written, expected) is ({ Value: not null } or { IsNull: true }) and var whole)
-            return whole;
+        if (Read(written, expected) is ({ Value: not null } or { IsNull: true }) and var withoutUnknown)
+            return withoutUnknown;
         var read = Read(written, expected, Purpose.Answer);
-        if (read.Value is null)
-            return read;
-        var (sent, seen) = (Parse(written), Parse(WriteJson(read.Value, expected, Purpose.Answer)));
-        return (RenamedReply.In(sent, seen) ?? UnseenValues.Problem(unseen, sent, seen)) is { } problem
+        return read.Value is not null
+            && RenamedReply.In(Parse(written), Parse(WriteJson(read.Value, expected, Purpose.Answer))) is { } problem
             ? new(null, problem)
             : read;
 

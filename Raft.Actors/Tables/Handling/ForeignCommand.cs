@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
@@ -32,7 +33,7 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
         return ignored is null && assumed.Count == 0 ? null : new(ignored, assumed);
     }
 
-    /// <summary>Refuses the command after its handler has run, if it would ignore or erase a value.</summary>
+    /// <summary>Refuses a client's command after its handler has run, if it would ignore or erase a value.</summary>
     /// <param name="tables">The transaction.</param>
     /// <param name="before">Its changes before the handler.</param>
     public void Check(TableTransaction tables, RowChanges before)

@@ -75,9 +75,7 @@ internal sealed class Receipts(
             throw new CommandFailedException(
                 $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
         // The caller's release may have edited the default of a property that the stored reply lacks.
-        return bytes.Read(reply, type).Value is { } known
-            ? UnseenValues.Mark(bytes.WriteJson(known, type, Purpose.Answer), UnseenValues.In(reply))
-            : reply;
+        return bytes.Read(reply, type).Value is { } known ? bytes.WriteJson(known, type, Purpose.Answer) : reply;
 
         string? Misreading(Decoded read) => read.IsNull ? null : read.Value is null ? read.Problem
             : new StoredReply(tables.Binding, revision).Misreading(

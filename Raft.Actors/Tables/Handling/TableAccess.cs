@@ -106,6 +106,7 @@ internal sealed class TableAccess(
             throw tables.Fail(TableFailure.NotNow(
                 $"the index {wanted.Name} exists only when the migration of version {MigratesAt} is activated and "
                 + "complete"));
+        ConverterIn(tables)?.ProbeIndexes(tables, table);
 
         // An index that becomes unique is built anew, and the old one has the same order.
         var index = table.Indexes.Select(one => one.Index).Where(one => one.Columns.SequenceEqual(wanted.Columns))

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Reflection;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
@@ -101,9 +102,9 @@ internal sealed class DeclaredMigrations
     {
         _schema = schema;
         var hash = FieldHash.Empty.And(machine.FullName).And(schema.HashOfMigrated());
-        var code = _all.SelectMany(one => one.Targets.Select(table => table.RowType.Module)
-            .Append(one.Source.RowType.Module).Append(one.Function.Method.Module)).Append(machine.Module);
-        Build = (long)(code.Aggregate(hash, (sum, module) => sum.And(module.ModuleVersionId.ToByteArray())).Value >> 1);
+        var code = BuildIds.Of(
+            _all.SelectMany(one => (Assembly[])[machine.Assembly, one.Function.Method.Module.Assembly]));
+        Build = (long)(code.Aggregate(hash, (sum, id) => sum.And(id.ToByteArray())).Value >> 1);
     }
 
     /// <summary>Finds the place for a new copy. Also returns the catalog in which its ids are taken.</summary>

@@ -55,24 +55,24 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     /// <exception cref="CommandFailedException">A new index refuses a row, or the command must wait.</exception>
     public void Follow(long otherBytes)
     {
-        var changed = new List<(Migration Migration, Row Row)>();
+        var changed = new List<(Migration Migration, Row Row, bool IsMissed)>();
         foreach (var migration in release.Migrations.Of(job.Version))
         {
             var (prefix, isCurrent) = (tables.Binding[migration.Source.Name].Stored.Prefix, migration == Current);
             changed.AddRange(
                 from row in tables.Rows.Changes.Between(
                     Row.Key(TableHead.Data, prefix), Row.Key(TableHead.Data, KeyBytes.After(prefix), -1), false)
-                where !isCurrent || job.Misses(row)
-                select (migration, row));
+                select (migration, row, !isCurrent || job.Misses(row)));
             if (isCurrent)
                 break;
         }
 
         try
         {
-            // Two rows may have swapped the values of a unique index.
+            // Two rows may have swapped the values of a unique index. And a row ahead of the cursor may have a copy,
+            // because a job that stops forgets its end.
             changed.ForEach(one => Store(one.Migration, one.Row, null));
-            foreach (var (migration, row) in changed.Where(one => !one.Row.IsDeleted))
+            foreach (var (migration, row, _) in changed.Where(one => one is { IsMissed: true, Row.IsDeleted: false }))
                 Store(migration, row, migration.Converter!.Read(tables, row));
             tables.CheckSize(otherBytes);
         }

@@ -9,12 +9,16 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class RowConverter
 {
+    private const int ProbedRows = 1000;
+
     private readonly TableRelease _release;
     private readonly TableAccess _table;
     private readonly Func<object, object?> _convert, _back;
 
     /// <summary>The indexes that both records have, with the members that they sort by.</summary>
     private readonly List<(TableIndex Index, StoredMember[] Old, StoredMember[] New)> _shared;
+
+    private volatile bool _isProbed;
 
     public RowConverter(
         TableRelease release, TableAccess former, TableAccess table, Func<object, object?> convert,
@@ -48,18 +52,27 @@ internal sealed class RowConverter
     public object Convert(object old)
     {
         var row = Call(_convert, old, "its migration");
-        foreach (var (index, before, after) in _shared)
+        return ChangedIndex(old, row) is { } problem ? throw new CommandFailedException(problem) : row;
+    }
+
+    /// <summary>
+    /// Refuses to rely on the shared indexes if the function changes their values in one of the first rows. A search
+    /// could not notice that by itself, because it would not find such a row. Only a dry run looks at all rows.
+    /// </summary>
+    public void ProbeIndexes(TableTransaction tables, BoundTable table)
+    {
+        if (_isProbed || _shared.Count == 0)
+            return;
+        foreach (var stored in tables.Rows.WithPrefix(TableHead.Data, table.Stored.Prefix).Take(ProbedRows))
         {
-            for (var at = 0; at < before.Length; at++)
-            {
-                if (!AreEqual(before[at], old, after[at], row))
-                    throw new CommandFailedException(
-                        $"its migration changes {index.Columns[at]}, so a search would use the old value. Remove that "
-                        + $"[RaftIndex] from {Former.RowType.Name}, so that searches wait for the switch");
-            }
+            if (Former.ProblemOf(new(tables.Rows, tables.Before), table, stored) is null
+                && Former.RowIn(tables, stored) is var old && TryCall(_convert, old) is { } row
+                && ChangedIndex(old, row) is { } problem)
+                throw tables.RefuseOnAllNodes(
+                    $"no index of {_table.Name} can be used, because at {TableRow.Of(stored).KeyText}, {problem}");
         }
 
-        return row;
+        _isProbed = true;
     }
 
     /// <summary>Converts a row for the copy, which must store what handlers have seen until then.</summary>
@@ -91,11 +104,12 @@ internal sealed class RowConverter
     {
         var wanted = StoredJson.Parse(Format.WriteValue(row, _table.RowType));
         var before = replaced is null ? null : Former.RowIn(tables, replaced);
+        if (_shared.Exists(one => one.Index.IsUnique))
+            ProbeIndexes(tables, _table.BoundIn(tables));
         string problem;
         try
         {
-            var old = WithUnconverted(Call(_back, row, "back"), before);
-            if (StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table)))
+            if (WithUnconverted(Call(_back, row, "back"), before, Fits) is var old && Fits(old))
                 return old;
             problem = $"{Former.RowType.Name} cannot hold one of its values";
         }
@@ -107,6 +121,23 @@ internal sealed class RowConverter
         throw tables.RefuseOnAllNodes(
             $"this row of {_table.Name} cannot be stored before the migration of version {_table.MigratesAt} is "
             + $"activated and complete, because {problem}");
+
+        bool Fits(object old) => StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table));
+    }
+
+    private string? ChangedIndex(object old, object row)
+    {
+        foreach (var (index, before, after) in _shared)
+        {
+            for (var at = 0; at < before.Length; at++)
+            {
+                if (!AreEqual(before[at], old, after[at], row))
+                    return $"its migration changes {index.Columns[at]}, so a search would use the old value. Remove "
+                        + $"that [RaftIndex] from {Former.RowType.Name}, so that searches wait for the switch";
+            }
+        }
+
+        return null;
     }
 
     private bool IsRepeatable(object old, object row) => Convert(old) is var again
@@ -114,26 +145,32 @@ internal sealed class RowConverter
 
     /// <summary>
     /// Keeps what the migration discards, as long as the command has not changed it. An earlier release needs it after
-    /// a rollback, and so does a corrected function.
+    /// a rollback, and so does a corrected function. A property whose old value would change the new row is not kept:
+    /// it was merged into one that the command has changed.
     /// </summary>
-    private object WithUnconverted(object next, object? before)
+    private object WithUnconverted(object next, object? before, Func<object, bool> fits)
     {
-        if (before is null || RoundTrip(before) is not { } seen || seen.Equals(before))
+        if (before is null || TryCall(_back, TryCall(_convert, before)) is not { } seen || seen.Equals(before))
             return next;
         var merged = UnconvertedValues.Keep(JsonOf(before, Former), JsonOf(seen, Former), JsonOf(next, Former))
             ?? throw new CommandFailedException(
                 $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
                 + "discards, and an earlier release would lose them");
-        var (value, problem) = Format.Read("", merged, Former.RowType);
-        return value ?? throw new CommandFailedException(problem);
+        return UnconvertedValues.MostOf(
+            StoredJson.Parse(merged), JsonOf(next, Former), json => fits(Parse(json))) is { } kept ? Parse(kept) : next;
+
+        object Parse(ReadOnlyMemory<byte> json) =>
+            Format.Read("", json, Former.RowType) is var read && read.Value is not null
+                ? read.Value
+                : throw new CommandFailedException(read.Problem);
     }
 
-    /// <summary>Null for a row on which the functions fail. A command may replace it.</summary>
-    private object? RoundTrip(object old)
+    /// <summary>Null for a row on which the function fails. A command may replace it.</summary>
+    private object? TryCall(Func<object, object?> function, object? row)
     {
         try
         {
-            return Call(_back, Call(_convert, old, ""), "");
+            return row is null ? null : Call(function, row, "");
         }
         catch (CommandFailedException)
         {

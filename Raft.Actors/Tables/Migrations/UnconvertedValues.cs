@@ -19,6 +19,39 @@ internal static class UnconvertedValues
         return isWhole ? json : default(ReadOnlyMemory<byte>?);
     }
 
+    /// <summary>The merged row, or else the plain one with each of the merged properties that still fits.</summary>
+    /// <returns>Null if the row is no record, or has none of them.</returns>
+    public static ReadOnlyMemory<byte>? MostOf(
+        JsonElement merged, JsonElement plain, Func<ReadOnlyMemory<byte>, bool> fits)
+    {
+        if (StoredJson.Write(to => StoredJson.Copy(to, merged)) is var whole && fits(whole))
+            return whole;
+        if (merged.ValueKind != JsonValueKind.Object || plain.ValueKind != JsonValueKind.Object
+            || !NamesOf(merged).SequenceEqual(NamesOf(plain)))
+            return null;
+        var kept = new HashSet<string>();
+        foreach (var name in NamesOf(plain))
+        {
+            if (!StoredJson.AreEqual(merged.GetProperty(name), plain.GetProperty(name)) && kept.Add(name)
+                && !fits(Mixed()))
+                kept.Remove(name);
+        }
+
+        return kept.Count > 0 ? Mixed() : default(ReadOnlyMemory<byte>?);
+
+        ReadOnlyMemory<byte> Mixed() => StoredJson.Write(to =>
+        {
+            to.WriteStartObject();
+            foreach (var name in NamesOf(plain))
+            {
+                to.WritePropertyName(name);
+                StoredJson.Copy(to, (kept.Contains(name) ? merged : plain).GetProperty(name));
+            }
+
+            to.WriteEndObject();
+        });
+    }
+
     private static bool Merge(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)
     {
         if (StoredJson.AreEqual(seen, next))

@@ -43,7 +43,7 @@ internal sealed class TableWatch(
     {
         TableFit.Incompatible => Blockers.Incompatible,
         TableFit.Undeclared => Blockers.Undeclared,
-        _ => Blockers.None,
+        _ => AwaitsLibrary ? Blockers.Undeclared : Blockers.None,
     };
 
     public IEnumerable<Symptom> Symptoms =>
@@ -58,6 +58,10 @@ internal sealed class TableWatch(
     private TrialWatch Trials => field ??= new(node, thread, tables, _room);
 
     private Replica Replica => node.Role.Replica;
+
+    /// <summary>Whether the release has a migration or a widening that a member's library could not follow.</summary>
+    private bool AwaitsLibrary =>
+        tables.NeedsLibrary is not null && HasOldLibrary && !tables.Binding.Catalog.HasChangedTypes;
 
     private bool HasOldLibrary => node.Ledger.Configuration.Members.Keys.Any(member =>
         Replica.Levels.Of(member).Library is > 0 and < FeatureLevel.Migrations);
@@ -79,7 +83,7 @@ internal sealed class TableWatch(
             return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
         if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
             return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
-        if (tables.Binding.AddsChangedTypes && HasOldLibrary && TableMessages.ReadRequest(command) is null)
+        if (AwaitsLibrary && TableMessages.ReadRequest(command) is null)
             return new CommandAnswer.NotCommitted($"the leader cannot use its release, because {tables.NeedsLibrary}");
         var order = ActivationRequest.Read(command) is { } read && read.Version > tables.Versions.Active
             ? read
@@ -108,7 +112,7 @@ internal sealed class TableWatch(
     public StartTransfer? TurnEnded()
     {
         // A leader that cannot declare its release runs no command, so it must give way like an incompatible one.
-        var isBlocked = tables.Binding.AddsChangedTypes && HasOldLibrary;
+        var isBlocked = AwaitsLibrary;
         Report = HasCatalog && tables.Fit != TableFit.Incompatible && !isBlocked ? tables.StepsHash : 0;
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
@@ -118,9 +122,13 @@ internal sealed class TableWatch(
             return null;
         if (tables.Mismatch is { } why)
             return HandOver(why);
+        if (isBlocked && _warned != tables.NeedsLibrary)
+            observer.Warns(
+                $"The group refuses this release, because {_warned = tables.NeedsLibrary}. Roll back, and upgrade the "
+                + "library in a release of its own", null);
         if (isBlocked && Handover.FromIncompatible() is { } giving)
             return giving;
-        if (tables.Warning is { } warning && _warned != warning)
+        if (!isBlocked && tables.Warning is { } warning && _warned != warning)
             observer.Warns(_warned = warning, null);
         while (tables.LocalTimes.Warnings.TryDequeue(out var localTime))
             observer.Warns(localTime, null);
@@ -167,10 +175,6 @@ internal sealed class TableWatch(
             return;
         _declareAt = node.Now + RetryPause;
         submit(new ClientCall(0, new ClientCommand(tables.Declaration), 0), new Unanswered());
-        if (tables.NeedsLibrary is { } why && _warned != why && HasOldLibrary)
-            observer.Warns(
-                $"The group refuses this release, because {_warned = why}. Roll back, and upgrade the library in a "
-                + "release of its own", null);
     }
 
     private StartTransfer? HandOver(string why)

@@ -94,21 +94,26 @@ public sealed class PlacedTablesSpecs
         Assert.Matches("migration.*running", (await set.Online(0, "tables", "--group", "bank-1")).Output);
         await set.Online(0, "backup", set.Backup);
         RaftCatalog.Verify(set.Backup, () => new Parcels(release));
-        release.Pace(256);
-        await Wait.Until("all shards have switched", async () => (await ClientOf(0).Versions()).Oldest == 2);
         await AllAreRight();
 
         // The backup has half of a copy.
         await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
         await set.Settled();
-        await Wait.Until("the shard has switched again", async () => (await ClientOf(0).Versions()).Oldest == 2);
         await AllAreRight();
 
         IRaftClient<Parcels> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Parcels>>();
 
-        async Task AllAreRight() => Assert.All(
-            await Task.WhenAll(set.Accounts.Select(depot => ClientOf(4).Read(new Weigh(depot)))),
-            sum => Assert.Equal(Enumerable.Range(0, count).Sum(id => id % 97), sum));
+        async Task AllAreRight()
+        {
+            await Wait.Until("all shards have switched", async () =>
+            {
+                release.Pace(256);
+                return (await ClientOf(0).Versions()).Oldest == 2;
+            });
+            Assert.All(
+                await Task.WhenAll(set.Accounts.Select(depot => ClientOf(4).Read(new Weigh(depot)))),
+                sum => Assert.Equal(Enumerable.Range(0, count).Sum(id => id % 97), sum));
+        }
 
         async Task Write(int host, int rows)
         {

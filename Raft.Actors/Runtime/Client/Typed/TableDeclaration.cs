@@ -32,6 +32,6 @@ internal static class TableDeclaration
         };
 
         string Explained(string reason) =>
-            tables.NeedsLibrary is { } why ? $"{why}. The leader says: {reason}" : reason;
+            tables.NeedsLibrary is { } why ? $"{why}. If they have it, the leader says: {reason}" : reason;
     }
 }

@@ -90,6 +90,24 @@ public sealed class MigrationClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void Beside_an_older_library_the_node_says_why_it_is_not_ready_and_does_not_lead()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana@a.org"));
+        foreach (var node in Cluster.Nodes.Except([_ward.Follower]))
+        {
+            _ward.Restart(node, settings => settings with { LibraryLevel = FeatureLevel.Migrations - 1 });
+            _ward.Pass(5);
+        }
+
+        users.Deploy(Migrating, _ward.Follower);
+
+        Assert.False(_ward.Follower.Group().Link.Serving.IsReady);
+        Assert.NotEqual(_ward.Follower, Cluster.WaitForLeader());
+        Assert.Single(Cluster.Log, line => line.Contains("0.8.0 or later on all members", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void The_manuals_migrations_keep_every_order()
     {
         var shop = new UserTables(_ward, first: () => new TableMigrations.FirstOrders());

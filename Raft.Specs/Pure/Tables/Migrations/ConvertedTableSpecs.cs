@@ -77,7 +77,46 @@ public sealed class ConvertedTableSpecs : TableBench
 
         Assert.Contains("Remove that [RaftIndex] from OrderV1", NeedsUpgrade(() => Do(() => _ = orders[1])));
         Assert.Equal("c2", Read(() => orders[2].Customer));
+        Assert.Contains("at 1, its", NeedsUpgrade(() => Do(() => _ = orders.Seek(one => one.Customer).At("C1").Any())));
     }
+
+    [Fact]
+    public void A_changed_property_that_merges_two_old_ones_replaces_both_and_keeps_the_others()
+    {
+        RaftTable<int, Person> old = null!;
+        RaftTable<int, string> names = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
+        Do(() => old.Set(1, new("Mary Ann", "Smith", 30)));
+        Deploy<OrderV1>((release, _) => release.Migrates(
+            names = release.Has<int, string>("people"), (Person one) => $"{one.First} {one.Last}",
+            name => new Person(name.Split(' ', 2)[0], name.Split(' ', 2)[1], 0)));
+
+        Do(() => names.Set(1, "Mary Jones"));
+
+        Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
+        Assert.Equal(new("Mary", "Jones", 30), Read(() => old[1]));
+    }
+
+    [Fact]
+    public void A_row_that_is_added_beyond_the_end_and_removed_while_the_copy_is_stuck_stays_away()
+    {
+        var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
+        Activate();
+        Request(TableRequestKind.Chore);
+        Do(() => orders.Set(11, new("c0", 77)));
+        FinishChores();
+
+        Do(() => orders.Remove(11));
+        Do(() => orders.Remove(5));
+        ClockMs += 10_000;
+        FinishChores();
+
+        Assert.Equal((0, false), (Engine.Versions.Fills, Read(() => orders.ContainsKey(11))));
+    }
+
+    [Fact]
+    public void The_build_includes_the_libraries_that_a_function_can_call() => Assert.Contains(
+        typeof(Assert).Module.ModuleVersionId, BuildIds.Of([typeof(ConvertedTableSpecs).Assembly]));
 
     [Fact]
     public void Rows_that_change_behind_the_cursor_before_it_and_beyond_the_end_arrive_as_they_are_last()
@@ -249,6 +288,8 @@ public sealed class ConvertedTableSpecs : TableBench
         });
 
     private sealed record OrderV1([RaftIndex] string Customer, int Cents, string Note);
+
+    private sealed record Person(string First, string Last, int Age);
 
     private sealed record Extended([RaftIndex] string Customer, int Cents, string Note, int Extra = 0);
 

@@ -12,7 +12,7 @@ internal static class MigrationMutants
     public static readonly IReadOnlyList<Mutant> All =
     [
         new("migrations: a value is rounded", nameof(RowConverter),
-            "StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table))", "wanted.ValueKind != 0") { Spec = Simulated },
+            "StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table))", "old != row") { Spec = Simulated },
         new("migrations: back discards a value of the old release", nameof(RowConverter),
             "|| seen.Equals(before)", "|| seen.Equals(seen)") { Spec = Simulated },
         new("migrations: a search uses the old values", nameof(RowConverter),
@@ -20,9 +20,11 @@ internal static class MigrationMutants
         new("migrations: a function may read the clock", nameof(RowConverter),
             "&& IsRepeatable(old, row)", "") { Spec = Converted },
         new("migrations: a change behind the cursor is lost", nameof(MigrationCopy),
-            "where !isCurrent || job.Misses(row)", "where !isCurrent") { Spec = Simulated },
+            "!isCurrent || job.Misses(row)", "!isCurrent") { Spec = Simulated },
         new("migrations: a row that is removed behind the cursor stays", nameof(MigrationCopy),
             "changed.ForEach(one => Store(one.Migration, one.Row, null));", "") { Spec = Simulated },
+        new("migrations: a row that is removed while the copy is stuck comes back", nameof(MigrationCopy),
+            "changed.ForEach(one =>", "changed.FindAll(one => one.IsMissed).ForEach(one =>") { Spec = Converted },
         new("migrations: two builds mix in one copy", nameof(MigrationCopy),
             "job.Place?.Build == migrations.Build", "job.Place is not null") { Spec = Converted },
         new("migrations: an abandoned copy stays", nameof(MigrationCopy), ", .. Discard()]", "]") { Spec = Converted },
