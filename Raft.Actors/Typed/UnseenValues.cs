@@ -3,9 +3,9 @@ using System.Text.Json;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The names of properties that have values in the rows behind a reply, and that the replying release lacks. A caller
-/// that has such a property would take its default for the stored value, and might save that. The names follow the JSON
-/// in the frame, where older versions ignore them.
+/// The names of properties that have values in the rows behind the reply to a query, and that the replying release
+/// lacks. A caller that has such a property would take its default for the stored value, and might save that. The names
+/// follow the JSON in the frame, where other readers ignore them.
 /// </summary>
 internal static class UnseenValues
 {
@@ -20,7 +20,16 @@ internal static class UnseenValues
         return new CompactWriter().Raw(TypedBytes.JsonStart).Blob(type.Span).Blob(inner.Written.Span).Written;
     }
 
-    public static IReadOnlyCollection<string> In(ReadOnlyMemory<byte> reply)
+    /// <summary>Why a caller must not use what it has read from a reply, or null.</summary>
+    public static string? Problem(ReadOnlyMemory<byte> reply, object? read, Type type, TypedBytes bytes) =>
+        read is not null && In(reply) is { Count: > 0 } names
+        && RenamedReply.OnlyIn(Parse(bytes.WriteJson(read, type, Purpose.Answer)), Parse(reply))
+            .FirstOrDefault(path => names.Contains(path.Split('.')[^1])) is { } missing
+            ? $"the node that has answered runs a release without {missing}, and a row has a value there. Ask again "
+                + "when the rollout is complete"
+            : null;
+
+    private static IReadOnlyCollection<string> In(ReadOnlyMemory<byte> reply)
     {
         if (!reply.Span.StartsWith(TypedBytes.JsonStart))
             return [];
@@ -35,13 +44,6 @@ internal static class UnseenValues
         return names ?? (IReadOnlyCollection<string>)[];
     }
 
-    /// <summary>Why a caller must not use a reply, or null.</summary>
-    /// <param name="names">The marked names.</param>
-    /// <param name="sent">The reply.</param>
-    /// <param name="seen">The same, after the caller's release has read and written it.</param>
-    public static string? Problem(IReadOnlyCollection<string> names, JsonElement sent, JsonElement seen) =>
-        RenamedReply.OnlyIn(seen, sent).FirstOrDefault(path => names.Contains(path.Split('.')[^1])) is { } missing
-            ? $"the node that has answered runs a release without {missing}, and a row has a value there. Ask again "
-                + "when the rollout has reached that node"
-            : null;
+    private static JsonElement Parse(ReadOnlyMemory<byte> frame) =>
+        JsonElement.Parse(TypedBytes.JsonIn(frame).Span, new() { MaxDepth = int.MaxValue });
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 

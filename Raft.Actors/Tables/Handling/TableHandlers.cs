@@ -138,16 +138,13 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
             throw caught;
-        // Nobody could send a timer or the result of an effect again from another release.
-        if (cause != EntryCause.Client)
-            foreign?.Assumed.Clear();
-        foreign?.Check(tables, before);
-        if (tables.Unseen is { } unseen && TypedBytes.JsonIn(written).Span.Contains((byte)':'))
+        // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
+        if (cause == EntryCause.Client)
         {
-            // The reply has a record, whose caller may know more of it.
-            written = cause == EntryCause.Client && AwaitsHandover()
-                ? throw tables.Fail(StoredJson.Unknown($"the property {unseen.Min} of a row"))
-                : UnseenValues.Mark(written, unseen);
+            foreign?.Check(tables, before);
+            var hasRecord = tables.Unseen is not null && TypedBytes.JsonIn(written).Span.Contains((byte)':');
+            if (hasRecord && AwaitsHandover())
+                throw tables.Fail(StoredJson.Unknown($"the property {tables.Unseen!.Min} of a row"));
         }
 
         tables.Unfilled?.Fill();

@@ -13,25 +13,24 @@ internal static class DeclaredDefaults
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     /// <summary>
-    /// The nearest primary constructor of a record decides. Other constructors count only if they agree with each
-    /// other, and with an initializer.
+    /// The nearest primary constructor of a record decides. Other constructors count only if each public one has the
+    /// parameter, so that no initializer applies, and if their defaults agree.
     /// </summary>
     public static bool TryFind(JsonTypeInfo contract, JsonPropertyInfo member, out object? value)
     {
         var (name, declared) = ((member.AttributeProvider as MemberInfo)?.Name, new List<ParameterInfo>());
         for (var type = contract.Type; type is not null; type = type.BaseType)
-            declared.AddRange(type.GetConstructors(All).SelectMany(one => one.GetParameters()).Where(one =>
-                one.HasDefaultValue && one.ParameterType == member.PropertyType && IsNamed(one)));
-        var primary = declared.Find(IsPrimary);
-        var values = (primary is null ? declared : [primary]).ConvertAll(JsonContracts.DefaultOf);
-        if (primary is null && values.Count > 0)
-            values.AddRange(contract.Type.GetConstructors()
-                .Where(one => !Array.Exists(one.GetParameters(), IsNamed)).Select(one => InitialValue(one, member))
-                .OfType<object>());
+            declared.AddRange(type.GetConstructors(All).SelectMany(one => one.GetParameters())
+                .Where(one => one.HasDefaultValue && IsMember(one)));
+        List<ParameterInfo> trusted = declared.Find(IsPrimary) is { } primary ? [primary]
+            : contract.Type.GetConstructors().All(one => one.GetParameters().Any(IsMember)) ? declared
+            : [];
+        var values = trusted.Select(JsonContracts.DefaultOf).Distinct().ToList();
         value = values.FirstOrDefault();
-        return values.Distinct().Count() == 1 && (value is not null || member.IsGetNullable);
+        return values.Count == 1 && (value is not null || member.IsGetNullable);
 
-        bool IsNamed(ParameterInfo one) => string.Equals(one.Name, name, StringComparison.OrdinalIgnoreCase);
+        bool IsMember(ParameterInfo one) => one.ParameterType == member.PropertyType
+            && string.Equals(one.Name, name, StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>Lets a finished contract read a reply that lacks such a property.</summary>
@@ -48,23 +47,6 @@ internal static class DeclaredDefaults
                 member.Set!(created, value);
                 return created;
             };
-        }
-    }
-
-    /// <summary>What a constructor gives a property by itself. Null if that is zero, or if it refuses zeros.</summary>
-    private static object? InitialValue(ConstructorInfo constructor, JsonPropertyInfo member)
-    {
-        try
-        {
-            object?[] zeros = [.. constructor.GetParameters().Select(JsonContracts.DefaultOf)];
-            var value = member.Get!(constructor.Invoke(zeros));
-            return value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()))
-                ? null
-                : value;
-        }
-        catch (Exception refused) when (refused is not OutOfMemoryException)
-        {
-            return null;
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class DeclaredDefaultSpecs : TableBench
     }
 
     [Fact]
-    public void Another_constructor_does_not_overrule_an_initializer()
+    public void Another_constructor_does_not_speak_for_one_that_lacks_the_parameter()
     {
         Load(Deploy<Order>(), 1, _ => new("DE"));
 
@@ -114,7 +114,7 @@ public sealed class DeclaredDefaultSpecs : TableBench
         public Initialized(char first, char second, int fee = 5)
             : this($"{first}{second}") => Fee = fee;
 
-        public int Fee { get; init; } = 3;
+        public int Fee { get; init; }
     }
 
     private abstract record Base(decimal Fee = 5);

@@ -65,9 +65,16 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
                 return new TypedReadAnswer<TReply>(new ReadAnswer.Unavailable(problem), default);
             var outcome = await client.Read(options with { Query = written }, Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false);
-            if (!asJson || !MovesFromAkka || outcome is not ReadAnswer.Value value
-                || !TypedBytes.IsRefusal(value.Result))
-                return TypedReadAnswer<TReply>.Of(outcome, bytes);
+            if (outcome is not ReadAnswer.Value value)
+                return new(outcome, default);
+            if (asJson && MovesFromAkka && TypedBytes.IsRefusal(value.Result))
+                continue;
+            // Other processes are upgraded after the hosts, so for them the property is one that has been removed.
+            var answer = TypedReadAnswer<TReply>.Of(outcome, bytes);
+            return client.Link?.Declared is not null
+                && UnseenValues.Problem(value.Result, answer.Value, typeof(TReply), bytes) is { } unseen
+                ? new(new ReadAnswer.Unavailable(unseen), default)
+                : answer;
         }
     }
 

@@ -39,6 +39,38 @@ public sealed class ReleaseHandoverSpecs : IDisposable
         Assert.Equal("new False", _users.Send(new Greet(IsLoud: false), _new));
 
     [Fact]
+    public void A_reply_with_a_row_comes_from_a_leader_that_knows_its_values()
+    {
+        _users.Deploy(() => Rows(new Member("ana", IsPremium: true)), Cluster.Nodes);
+        _users.Send(new Load<Member>());
+        var leader = Cluster.WaitForLeader();
+        var other = Cluster.Nodes.First(node => node != leader);
+        _users.Deploy(() => Rows(new Guest("bob")), other);
+        Cluster.Wait(leader.Group().Client.TransferLeadership(new NodeId(other.Name), Ward.Limit));
+        _users.Deploy(() => Rows(new Guest("bob")), Cluster.Nodes.Except([leader, other]));
+        Cluster.Crash(leader);
+        Cluster.Wait(other.Group().Client.TransferLeadership(null, Ward.Limit));
+        Cluster.Restart(leader);
+        _ward.Pass(5);
+        Assert.NotEqual(leader, Cluster.WaitForLeader());
+
+        Assert.Equal(new("ana", true), _users.Send(new Load<Member>(), leader));
+
+        static OpenTables Rows<TRow>(TRow first)
+            where TRow : class => new(release =>
+            {
+                var rows = release.Has<int, TRow>();
+                release.Lacks("command:greet");
+                release.Lacks("command:wave");
+                release.On((Load<TRow> _) =>
+                {
+                    rows.Set(1, rows.GetValueOrDefault(1) ?? first);
+                    return rows[1];
+                });
+            });
+    }
+
+    [Fact]
     public void A_higher_priority_gets_the_lead_back_only_after_its_upgrade()
     {
         Prioritize(_old, 2);
@@ -132,6 +164,13 @@ public sealed class ReleaseHandoverSpecs : IDisposable
 
     [RaftType("greet")]
     private sealed record Greet(bool IsLoud = false) : IRaftCommand<string>;
+
+    private sealed record Guest(string Name);
+
+    private sealed record Member(string Name, bool IsPremium = false);
+
+    [RaftType("load")]
+    private sealed record Load<TRow> : IRaftCommand<TRow>;
 
     [RaftType("wave")]
     private sealed record Wave : IRaftCommand<string>;

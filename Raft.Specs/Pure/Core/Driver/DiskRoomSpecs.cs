@@ -18,11 +18,11 @@ public sealed class DiskRoomSpecs
     }
 
     [Theory]
-    [InlineData(false, 0)]
-    [InlineData(false, 1)]
-    [InlineData(true, 0, 1)]
-    [InlineData(true, 1, 2)]
-    public void Writes_are_refused_while_the_voters_with_room_are_no_majority(bool isRefused, params int[] full)
+    [InlineData(false, new[] { 0 })]
+    [InlineData(false, new[] { 1 })]
+    [InlineData(true, new[] { 0, 1 })]
+    [InlineData(true, new[] { 1, 2 })]
+    public void Writes_are_refused_while_the_voters_with_room_are_no_majority(bool isRefused, int[] full)
     {
         Array.ForEach(full, node => _nodes[node].Disk.FreeBytes = 1000);
 

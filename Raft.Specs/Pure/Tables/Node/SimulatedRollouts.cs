@@ -11,8 +11,8 @@ namespace Raft.Specs.Pure.Tables.Node;
 /// <summary>
 /// Commands that cross releases. Each start of a node draws one of two or three <see cref="PeopleReleases"/>, and each
 /// command has the release of some node. Callers often choose a default. After each committed command, its row must
-/// have every value that the caller has given, and every other value that it had before. Each reply with a
-/// row is read by a caller of each release, who must get the stored values or a refusal.
+/// have every value that the caller has given, and every other value that it had before. The reply to a
+/// query is read by a caller of each release, who must get the stored values or a refusal.
 /// </summary>
 internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
 {
@@ -179,6 +179,8 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         {
             var expected = PeopleReleases.RowOf(caller, stored);
             var (row, problem) = Bytes.ReadAnswer(reply, expected.GetType());
+            if (UnseenValues.Problem(reply, row, expected.GetType(), Bytes) is { } unseen)
+                (row, problem) = (null, unseen);
             if (row is null ? replier.HasFlag(caller) : !row.Equals(expected))
                 _wrongRead ??= $"a caller with {caller} gets {row ?? problem} from {replier}, and {stored} is stored";
             if (problem?.Contains("a row has a value there") == true)
@@ -220,11 +222,14 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         var intent = _intents[ran.Id];
         if (intent.Kind == Kind.Remove)
             return rows.Remove(intent.Key);
-        var (stored, expected) = (PersonIn(result), Expected(intent, ran.Leader, rows.GetValueOrDefault(intent.Key)));
-        if (result.Cause.Cause == EntryCause.Client)
-            CheckReply(result.Reply, stored, ran.Leader);
-        else
+        if (result.Cause.Cause != EntryCause.Client)
+        {
+            // A leader that cannot hand over takes a timer's default for no value.
+            intent = intent with { Sender = intent.Sender & ran.Leader };
             _seen?.Add("a timer");
+        }
+
+        var (stored, expected) = (PersonIn(result), Expected(intent, ran.Leader, rows.GetValueOrDefault(intent.Key)));
         return stored == expected
             ? rows.SetItem(intent.Key, stored)
             : throw new CheckFailed($"at {context.Index}, {intent} on {ran.Leader} stores {stored}, not {expected}");

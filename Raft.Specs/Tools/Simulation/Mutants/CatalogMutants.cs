@@ -16,7 +16,7 @@ internal static class CatalogMutants
         new("ranges: an upper bound matches NaN", nameof(TableScan),
             "nameof(Double) or nameof(Single)", "nameof(Single)") { Spec = Ranges },
         new("tables: each local time gets a warning", nameof(LocalTimes),
-            "&& _found.Add(path)", "&& (_found.Add(path) || path.Length > 0)") { Spec = nameof(LocalTimeSpecs) },
+            "_found.TryAdd(path, true)", "path.Length > 0") { Spec = nameof(LocalTimeSpecs) },
         new("catalog: an enum is renumbered unnoticed", nameof(CatalogFacts),
             "stored.Numbers.AddRange(added)", "stored.Numbers") { Spec = Facts },
         new("catalog: stale facts lock out a running release", nameof(CatalogFacts),

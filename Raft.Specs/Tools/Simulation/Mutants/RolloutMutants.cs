@@ -30,12 +30,8 @@ internal static class RolloutMutants
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 &&", "Assumed.Count < 0 &&") { Spec = Simulated },
         new("rollouts: an older timer waits for ever", nameof(TableHandlers),
-            "foreign?.Assumed.Clear();", "foreign?.Assumed.TrimExcess();") { Spec = nameof(ForeignCommandSpecs) },
-        new("rollouts: a timer's chosen default leaves a hidden value", nameof(TableHandlers),
-            "foreign?.Assumed.Clear();", "foreign = null;") { Spec = Simulated },
+            "if (cause == EntryCause.Client)", "if (cause != EntryCause.Tick)") { Spec = nameof(ForeignCommandSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
             "UnseenValues.Mark(reply, tables.Unseen)", "reply") { Spec = Simulated },
-        new("rollouts: a command's reply hides a value", nameof(TableHandlers),
-            "UnseenValues.Mark(written, unseen)", "written") { Spec = Simulated },
     ];
 }
