@@ -97,6 +97,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         ? "a migration or a widened type needs RaftAkka 0.8.0 or later on all members first"
         : null;
 
+    /// <summary>Whether a migration is copying rows.</summary>
+    public bool IsCopying => TableJob.RunningStep(_applied.Jobs) is { Kind: JobKind.Copy };
+
     /// <summary>The name of this node, for refusals.</summary>
     public NodeId Node { private get; set; }
 

@@ -19,11 +19,15 @@ internal sealed class TableWatch(
     INodeState node, INodeThread thread, TableEngine tables, IImageStore images, TurnObserver observer,
     Action<ClientCall, ICaller> submit) : IResultDuties, ICaller
 {
+    /// <summary>The pause after a step of a copy, as a multiple of the time that the step has taken.</summary>
+    private const int CopyPause = 3;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly MemberReleases _releases = new(node, tables);
     private readonly MigrationRoom _room = new(node, tables, images);
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
+    private (TimeSpan At, long Index) _choreBegan;
     private string? _warned;
     private bool _hasCheckedRestore;
 
@@ -138,7 +142,7 @@ internal sealed class TableWatch(
             && (_room.WhyPaused is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
         {
             // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
-            _choreAt = TimeSpan.MaxValue;
+            (_choreAt, _choreBegan) = (TimeSpan.MaxValue, (node.Now, node.Ledger.Log.LastIndex));
             var chore = new ClientCommand(
                 TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp));
             submit(new ClientCall(0, chore, 0) { IsForwarded = true }, this);
@@ -147,8 +151,14 @@ internal sealed class TableWatch(
         return null;
     }
 
-    void ICaller.Answer(ClientAnswer answer) =>
-        _choreAt = answer is CommandAnswer.Committed ? node.Now : node.Now + RetryPause;
+    void ICaller.Answer(ClientAnswer answer)
+    {
+        // While commands arrive, a copy takes only a part of the time, since they have to write both forms as well.
+        var yields = tables.IsCopying && node.Ledger.Log.LastIndex > _choreBegan.Index + 1;
+        _choreAt = node.Now + (answer is not CommandAnswer.Committed ? RetryPause
+            : yields ? TimeSpan.FromTicks(Math.Min(RetryPause.Ticks, CopyPause * (node.Now - _choreBegan.At).Ticks))
+            : TimeSpan.Zero);
+    }
 
     private static string Sentence(string why) => $"The node's release would misread the tables. {why}";
 

@@ -52,6 +52,7 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
 
         say($"  the new release before its activation: {await WarmRate() / usual:F2} times that");
         var (term, clock, runs) = ((await _nodes.Facts())[0].Term, Stopwatch.StartNew(), new List<TimedCalls>());
+        say($"  at the activation, with the rows of those writes: {MiB((await _nodes.Facts())[0].StateBytes)}");
         await _nodes.Operate("activate", "2");
         while (await _nodes.Get<int>(0, "version") < 2)
             runs.Add(await Put(seconds: 2));
