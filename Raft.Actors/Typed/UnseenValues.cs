@@ -22,17 +22,17 @@ internal static class UnseenValues
 
     /// <summary>Why a caller must not use what it has read from a reply, or null.</summary>
     public static string? Problem(ReadOnlyMemory<byte> reply, object? read, Type type, TypedBytes bytes) =>
-        read is not null && In(reply) is { Count: > 0 } names
+        read is not null && In(reply) is { } names
         && RenamedReply.OnlyIn(Parse(bytes.WriteJson(read, type, Purpose.Answer)), Parse(reply))
             .FirstOrDefault(path => names.Contains(path.Split('.')[^1])) is { } missing
             ? $"the node that has answered runs a release without {missing}, and a row has a value there. Ask again "
                 + "when the rollout is complete"
             : null;
 
-    private static IReadOnlyCollection<string> In(ReadOnlyMemory<byte> reply)
+    private static HashSet<string>? In(ReadOnlyMemory<byte> reply)
     {
         if (!reply.Span.StartsWith(TypedBytes.JsonStart))
-            return [];
+            return null;
         var outer = new CompactReader(reply[TypedBytes.JsonStart.Length..]);
         outer.Blob();
         var inner = new CompactReader(outer.Blob());
@@ -41,7 +41,7 @@ internal static class UnseenValues
         HashSet<string>? names = null;
         while (!inner.Complete && !inner.Broken)
             (names ??= []).Add(inner.Text());
-        return names ?? (IReadOnlyCollection<string>)[];
+        return names;
     }
 
     private static JsonElement Parse(ReadOnlyMemory<byte> frame) =>

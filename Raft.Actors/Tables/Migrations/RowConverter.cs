@@ -109,7 +109,8 @@ internal sealed class RowConverter
         string problem;
         try
         {
-            if (WithUnconverted(Call(_back, row, "back"), before, Fits) is var old && Fits(old))
+            var old = WithUnconverted(Call(_back, row, "back"), before, wanted);
+            if (StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table)))
                 return old;
             problem = $"{Former.RowType.Name} cannot hold one of its values";
         }
@@ -121,8 +122,6 @@ internal sealed class RowConverter
         throw tables.RefuseOnAllNodes(
             $"this row of {_table.Name} cannot be stored before the migration of version {_table.MigratesAt} is "
             + $"activated and complete, because {problem}");
-
-        bool Fits(object old) => StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table));
     }
 
     private string? ChangedIndex(object old, object row)
@@ -148,16 +147,22 @@ internal sealed class RowConverter
     /// a rollback, and so does a corrected function. A property whose old value would change the new row is not kept:
     /// it was merged into one that the command has changed.
     /// </summary>
-    private object WithUnconverted(object next, object? before, Func<object, bool> fits)
+    private object WithUnconverted(object next, object? before, JsonElement wanted)
     {
-        if (before is null || TryCall(_back, TryCall(_convert, before)) is not { } seen || seen.Equals(before))
+        var seen = TryCall(_back, TryCall(_convert, before));
+        if (before is null || before.Equals(seen))
             return next;
-        var merged = UnconvertedValues.Keep(JsonOf(before, Former), JsonOf(seen, Former), JsonOf(next, Former))
+        // If the function fails on the stored row, nothing shows what it discards, so each property is tried.
+        var (stored, plain) = (JsonOf(before, Former), JsonOf(next, Former));
+        var merged = seen is null ? stored : StoredJson.Parse(
+            UnconvertedValues.Keep(stored, JsonOf(seen, Former), plain)
             ?? throw new CommandFailedException(
                 $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
-                + "discards, and an earlier release would lose them");
-        return UnconvertedValues.MostOf(
-            StoredJson.Parse(merged), JsonOf(next, Former), json => fits(Parse(json))) is { } kept ? Parse(kept) : next;
+                + "discards, and an earlier release would lose them"));
+        return UnconvertedValues.MostOf(merged, plain, Fits) is { } kept ? Parse(kept) : next;
+
+        bool Fits(ReadOnlyMemory<byte> json) =>
+            TryCall(_convert, Parse(json)) is { } row && StoredJson.AreEqual(wanted, JsonOf(row, _table));
 
         object Parse(ReadOnlyMemory<byte> json) =>
             Format.Read("", json, Former.RowType) is var read && read.Value is not null

@@ -115,6 +115,17 @@ public sealed class ConvertedTableSpecs : TableBench
     }
 
     [Fact]
+    public void Replacing_a_row_on_which_the_function_fails_keeps_what_it_discards()
+    {
+        var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
+
+        Do(() => orders.Set(5, new("c2", 99)));
+
+        var old = Deploy<OrderV1>();
+        Assert.Equal(new("c2", 9900, "note 5"), Read(() => old[5]));
+    }
+
+    [Fact]
     public void The_build_includes_the_libraries_that_a_function_can_call() => Assert.Contains(
         typeof(Assert).Module.ModuleVersionId, BuildIds.Of([typeof(ConvertedTableSpecs).Assembly]));
 

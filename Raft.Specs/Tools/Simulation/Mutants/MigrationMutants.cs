@@ -14,7 +14,7 @@ internal static class MigrationMutants
         new("migrations: a value is rounded", nameof(RowConverter),
             "StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table))", "old != row") { Spec = Simulated },
         new("migrations: back discards a value of the old release", nameof(RowConverter),
-            "|| seen.Equals(before)", "|| seen.Equals(seen)") { Spec = Simulated },
+            "|| before.Equals(seen)", "|| before.Equals(before)") { Spec = Simulated },
         new("migrations: a search uses the old values", nameof(RowConverter),
             "!AreEqual(before[at], old, after[at], row)", "at < 0") { Spec = Converted },
         new("migrations: a function may read the clock", nameof(RowConverter),
