@@ -159,7 +159,7 @@ internal sealed class RowConverter
             ?? throw new CommandFailedException(
                 $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
                 + "discards, and an earlier release would lose them"));
-        return UnconvertedValues.MostOf(merged, plain, Fits) is { } kept ? Parse(kept) : next;
+        return Parse(UnconvertedValues.MostOf(merged, plain, Fits, keepsLists: seen is not null));
 
         bool Fits(ReadOnlyMemory<byte> json) =>
             TryCall(_convert, Parse(json)) is { } row && StoredJson.AreEqual(wanted, JsonOf(row, _table));

@@ -19,37 +19,48 @@ internal static class UnconvertedValues
         return isWhole ? json : default(ReadOnlyMemory<byte>?);
     }
 
-    /// <summary>The merged row, or else the plain one with each of the merged properties that still fits.</summary>
-    /// <returns>Null if the row is no record, or has none of them.</returns>
-    public static ReadOnlyMemory<byte>? MostOf(
-        JsonElement merged, JsonElement plain, Func<ReadOnlyMemory<byte>, bool> fits)
+    /// <summary>The merged row, or else the plain one with each merged value that still fits, at any depth.</summary>
+    /// <param name="merged">The row with the stored values.</param>
+    /// <param name="plain">The row without them.</param>
+    /// <param name="fits">Whether a row converts to what the command has set.</param>
+    /// <param name="keepsLists">Whether a collection stays merged although it does not fit, to refuse the row.</param>
+    public static ReadOnlyMemory<byte> MostOf(
+        JsonElement merged, JsonElement plain, Func<ReadOnlyMemory<byte>, bool> fits, bool keepsLists)
     {
         if (StoredJson.Write(to => StoredJson.Copy(to, merged)) is var whole && fits(whole))
             return whole;
-        if (merged.ValueKind != JsonValueKind.Object || plain.ValueKind != JsonValueKind.Object
-            || !NamesOf(merged).SequenceEqual(NamesOf(plain)))
-            return null;
-        var kept = new HashSet<string>();
-        foreach (var name in NamesOf(plain))
+        var (kept, differing) = (new HashSet<string>(), new Dictionary<string, JsonValueKind>());
+        Mixed();
+        foreach (var (path, kind) in differing.ToList())
         {
-            if (!StoredJson.AreEqual(merged.GetProperty(name), plain.GetProperty(name)) && kept.Add(name)
-                && !fits(Mixed()))
-                kept.Remove(name);
+            if (kept.Add(path) && !fits(Mixed()) && !(keepsLists && kind == JsonValueKind.Array))
+                kept.Remove(path);
         }
 
-        return kept.Count > 0 ? Mixed() : default(ReadOnlyMemory<byte>?);
+        return Mixed();
 
-        ReadOnlyMemory<byte> Mixed() => StoredJson.Write(to =>
+        ReadOnlyMemory<byte> Mixed() => StoredJson.Write(to => Mix(to, merged, plain, ""));
+
+        void Mix(Utf8JsonWriter to, JsonElement old, JsonElement next, string path)
         {
-            to.WriteStartObject();
-            foreach (var name in NamesOf(plain))
+            if (old.ValueKind != JsonValueKind.Object || next.ValueKind != JsonValueKind.Object
+                || !NamesOf(old).SequenceEqual(NamesOf(next)))
             {
-                to.WritePropertyName(name);
-                StoredJson.Copy(to, (kept.Contains(name) ? merged : plain).GetProperty(name));
+                if (!StoredJson.AreEqual(old, next))
+                    differing[path] = old.ValueKind;
+                StoredJson.Copy(to, kept.Contains(path) ? old : next);
+                return;
+            }
+
+            to.WriteStartObject();
+            foreach (var own in next.EnumerateObject())
+            {
+                to.WritePropertyName(own.Name);
+                Mix(to, old.GetProperty(own.Name), own.Value, $"{path}.{own.Name}");
             }
 
             to.WriteEndObject();
-        });
+        }
     }
 
     private static bool Merge(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)

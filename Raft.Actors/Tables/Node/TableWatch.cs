@@ -67,8 +67,10 @@ internal sealed class TableWatch(
     private bool AwaitsLibrary =>
         tables.NeedsLibrary is not null && HasOldLibrary && !tables.Binding.Catalog.HasChangedTypes;
 
+    // A follower hears only from its leader, so what it knows of the others may be out of date.
     private bool HasOldLibrary => node.Ledger.Configuration.Members.Keys.Any(member =>
-        Replica.Levels.Of(member).Library is > 0 and < FeatureLevel.Migrations);
+        (node.Role is Leader || member == Replica.Leader)
+        && Replica.Levels.Of(member).Library is > 0 and < FeatureLevel.Migrations);
 
     // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
     private bool HasCatalog =>

@@ -6,11 +6,11 @@ namespace Raft.Actors.Machines;
 /// The places for one type of effect, and the attempts that wait for them. Retries may use half of the places. A single
 /// place cannot be divided, so there a first attempt goes next after each retry.
 /// <para>
-/// A backlog for a silent receiver has no retries yet, after a burst or on a new leader. So an attempt that fails
-/// slowly moves the effects that were waiting at its start to the retries.
+/// A new leader does not know which effects have failed before. So an attempt that fails slowly moves those that the
+/// leader has inherited to the retries.
 /// </para>
 /// </summary>
-internal sealed class EffectLane(int places)
+internal sealed class EffectLane(int places, long inheritedAtMs)
 {
     private const long SlowMs = 1000;
 
@@ -46,7 +46,7 @@ internal sealed class EffectLane(int places)
     {
         _running.Remove(attempt.Effect.Id, out var began);
         _retrying -= began.IsRetry ? 1 : 0;
-        while (hasFailed && nowMs - began.AtMs > SlowMs && DueOf(_first) <= began.AtMs
+        while (hasFailed && nowMs - began.AtMs > SlowMs && DueOf(_first) <= inheritedAtMs
             && _first.TryDequeue(out var waiting, out var order))
             _retries.Enqueue(waiting, order);
     }

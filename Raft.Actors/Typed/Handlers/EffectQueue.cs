@@ -20,6 +20,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     private readonly SortedDictionary<string, EffectLane> _lanes = new(StringComparer.Ordinal);
     private readonly Dictionary<EffectId, string> _problems = [];
     private EffectId _latest;
+    private long? _startMs;
 
     /// <summary>The number of effects whose last attempt has failed.</summary>
     public int Failing => _problems.Count;
@@ -33,6 +34,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     /// <summary>Returns the attempts that begin now. Call <see cref="Ended"/> for each.</summary>
     public List<EffectAttempt> Take(PendingWork work, long nowMs)
     {
+        _startMs ??= nowMs;
         foreach (var effect in work.EffectsAfter(_latest))
         {
             Add(new EffectAttempt(effect), nowMs);
@@ -93,7 +95,7 @@ internal sealed class EffectQueue(Func<string, int> concurrencyOf, EffectAttempt
     {
         var kind = attempt.Effect.Kind;
         if (!_lanes.TryGetValue(kind, out var lane))
-            _lanes[kind] = lane = new EffectLane(concurrencyOf(kind));
+            _lanes[kind] = lane = new EffectLane(concurrencyOf(kind), _startMs ?? 0);
         lane.Add(attempt, dueMs);
     }
 }

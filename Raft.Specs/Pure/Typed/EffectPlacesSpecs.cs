@@ -23,7 +23,7 @@ public sealed class EffectPlacesSpecs
     }
 
     [Fact]
-    public void A_backlog_for_a_silent_receiver_delays_a_new_effect_by_one_timeout()
+    public void An_inherited_backlog_for_a_silent_receiver_delays_a_new_effect_by_one_timeout()
     {
         var queue = new EffectQueue(_ => 16);
         Emit(160);

@@ -105,6 +105,10 @@ public sealed class MigrationClusterSpecs : IDisposable
         Assert.False(_ward.Follower.Group().Link.Serving.IsReady);
         Assert.NotEqual(_ward.Follower, Cluster.WaitForLeader());
         Assert.Single(Cluster.Log, line => line.Contains("0.8.0 or later on all members", StringComparison.Ordinal));
+
+        var leader = Cluster.WaitForLeader();
+        users.Deploy(Migrating, Cluster.Nodes.Except([_ward.Follower]).OrderBy(node => node == leader));
+        Complete(users);
     }
 
     [Fact]

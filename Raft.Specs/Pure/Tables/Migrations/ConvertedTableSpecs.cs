@@ -86,15 +86,15 @@ public sealed class ConvertedTableSpecs : TableBench
         RaftTable<int, Person> old = null!;
         RaftTable<int, string> names = null!;
         Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
-        Do(() => old.Set(1, new("Mary Ann", "Smith", 30)));
+        Do(() => old.Set(1, new(new("Mary Ann", "Smith", "fax"), 30)));
         Deploy<OrderV1>((release, _) => release.Migrates(
-            names = release.Has<int, string>("people"), (Person one) => $"{one.First} {one.Last}",
-            name => new Person(name.Split(' ', 2)[0], name.Split(' ', 2)[1], 0)));
+            names = release.Has<int, string>("people"), (Person one) => $"{one.Card.First} {one.Card.Last}",
+            name => new Person(new(name.Split(' ', 2)[0], name.Split(' ', 2)[1], ""), 0)));
 
         Do(() => names.Set(1, "Mary Jones"));
 
         Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
-        Assert.Equal(new("Mary", "Jones", 30), Read(() => old[1]));
+        Assert.Equal(new(new("Mary", "Jones", "fax"), 30), Read(() => old[1]));
     }
 
     [Fact]
@@ -300,7 +300,9 @@ public sealed class ConvertedTableSpecs : TableBench
 
     private sealed record OrderV1([RaftIndex] string Customer, int Cents, string Note);
 
-    private sealed record Person(string First, string Last, int Age);
+    private sealed record Card(string First, string Last, string Fax);
+
+    private sealed record Person(Card Card, int Age);
 
     private sealed record Extended([RaftIndex] string Customer, int Cents, string Note, int Extra = 0);
 
