@@ -189,7 +189,7 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
             : complete;
         if (now >= 2 && model.Orders.Values.DistinctBy(one => one.Amount).Count() < model.Orders.Count)
             throw new CheckFailed($"at {context.Index}, a unique index has duplicates");
-        if (now < _newest || complete == _newest)
+        if (now < _newest || complete == _newest || complete == 0)      // the last release founds at the newest
             return (model, now);
 
         // All parts must have the size that the leader of the switch gives them.
