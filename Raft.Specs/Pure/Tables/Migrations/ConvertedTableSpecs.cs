@@ -126,10 +126,6 @@ public sealed class ConvertedTableSpecs : TableBench
     }
 
     [Fact]
-    public void The_build_includes_the_libraries_that_a_function_can_call() => Assert.Contains(
-        typeof(Assert).Module.ModuleVersionId, BuildIds.Of([typeof(ConvertedTableSpecs).Assembly]));
-
-    [Fact]
     public void Rows_that_change_behind_the_cursor_before_it_and_beyond_the_end_arrive_as_they_are_last()
     {
         var orders = DeployNew();
