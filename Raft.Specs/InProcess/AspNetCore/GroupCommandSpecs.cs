@@ -184,7 +184,7 @@ public sealed class GroupCommandSpecs
                 "--timeout", "3s"),
             one => one.Error.Contains("n1 stays a learner"));
 
-        Assert.Contains("'items' is stored as Int32", result.Error);
+        Assert.Contains("'items[key]' is stored as Int32", result.Error);
 
         static ShopCluster With<TKey>(Action<IConfigurationSection> edit) where TKey : notnull => new()
         {

@@ -198,7 +198,9 @@ public sealed class JournalLimitSpecs(JournalSystems systems) : IClassFixture<Jo
     private void BeginAgain(string id)
     {
         RaftPersistence.Get(The.System).Forget(id).Wait();
-        The.Write(id, 1, "u", "v", "w", "x", "y", "z").Wait();
+        var name = StoredName.Of(id);
+        var events = Enumerable.Range(1, 6).Select(number => JournalEvent.Of(name, number, [], new byte[1]));
+        RaftPersistence.Get(The.System).Journal.Run(new JournalOperation.Append(name, 0, 6, [.. events])).Wait();
     }
 
     private void DeleteElsewhere(string id, long upTo) =>
