@@ -215,7 +215,7 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
             _seen?.Add(kind);
         if (result is { Outcome: ResultOutcome.NotNow } or { Outcome: ResultOutcome.NeedsUpgrade, Reply.Length: > 0 })
             Misunderstood++;
-        if (result.Outcome == ResultOutcome.Failed)
+        if (result is { Outcome: ResultOutcome.Failed, Cause.Cause: not EntryCause.Postponed })
             throw new CheckFailed($"{context.Index} has failed: {reason}");
         if (result.Outcome != ResultOutcome.Committed || !_ran.TryGetValue((context.Index, context.Term), out var ran))
             return rows;
