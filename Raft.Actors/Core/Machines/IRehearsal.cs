@@ -41,6 +41,9 @@ internal interface ILeaderInputs
     /// <summary>Why a result must not add data, or null.</summary>
     string? WhyFull => null;
 
+    /// <summary>The name of the log's history, as a status shows it; null if it has none yet.</summary>
+    string? History => null;
+
     /// <summary>
     /// Whether the payload may get a command that needs a level of the state machine, because all members know it.
     /// </summary>

@@ -68,8 +68,10 @@ internal sealed class ResultDraft(
 
     private TableResult Draft(ReadOnlyMemory<byte> proposal, ref Exception? thrown)
     {
-        if (new TableRequests(release, tables, context.ClockMs).Run(proposal) is { } name)
-            return Result(new(EntryCause.Client, new StoredMessage(name).Write()), ResultOutcome.Committed, default);
+        var requests = new TableRequests(release, tables, context.ClockMs) { Leader = leader };
+        if (requests.Run(proposal) is { } name)
+            return Result(
+                new(EntryCause.Client, new StoredMessage(name).Write()), ResultOutcome.Committed, requests.Reply);
 
         var before = tables.Before.Work with { Touched = [] };
         var draft = new EntryDraft<EntryStep>(handlers, this, new(before), context, this);

@@ -6,6 +6,12 @@ namespace Raft.Actors.Machines;
 /// <summary>Carries out the library's own commands on the leader: those of nodes, and those of operators.</summary>
 internal sealed class TableRequests(TableRelease release, TableTransaction tables, long clockMs)
 {
+    /// <summary>Null in a trial, which has no log.</summary>
+    public ILeaderInputs? Leader { get; init; }
+
+    /// <summary>What the caller of the request gets.</summary>
+    public ReadOnlyMemory<byte> Reply { get; private set; }
+
     private TableCatalog Catalog => tables.Catalog;
 
     private TableSchema Schema => tables.Binding.Schema;

@@ -29,6 +29,8 @@ internal sealed class BatchRehearsal(
 
     string? ILeaderInputs.WhyFull => node.DiskRoom.WhyFull;
 
+    string? ILeaderInputs.History => Consensus.HistoryIdentity.TextOf(node.Ledger);
+
     /// <summary>Returns what the log gets for a batch: see <see cref="Consensus.Replica.Rehearse"/>.</summary>
     /// <exception cref="InvalidOperationException">This node cannot continue, and must stop.</exception>
     public (IReadOnlyList<LogEntry> Ready, FeatureLevel Needed) Run(IReadOnlyList<LogEntry> batch)
