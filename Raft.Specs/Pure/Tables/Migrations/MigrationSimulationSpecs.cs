@@ -7,7 +7,7 @@ namespace Raft.Specs.Pure.Tables.Migrations;
 public sealed class MigrationSimulationSpecs
 {
     [Fact]
-    public void Each_read_agrees_with_the_model_through_migrations_rollbacks_failing_functions_and_faults()
+    public void Each_read_agrees_with_the_model_through_migrations_rollbacks_failing_functions_faults_and_restores()
     {
         var seen = new HashSet<string>();
         foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 12, all: 200)))
@@ -16,8 +16,13 @@ public sealed class MigrationSimulationSpecs
             Assert.True(failure is null, $"./raft simulate --tables --migrations --seed {seed}: {failure}");
         }
 
-        string[] always = ["cannot hold", "cannot be read", "exists only when", "waits for the"];
-        string[] rare = ["the same values", "a stuck copy", "an abandoned copy"];
+        string[] always =
+        [
+            "cannot hold", "cannot be read", "exists only when", "waits for the", "a backup from before a copy",
+            "a backup from during a copy", "a backup from after the last switch",
+        ];
+        string[] rare =
+            ["the same values", "a stuck copy", "an abandoned copy", "a backup from between two migrations"];
         Assert.Empty(SpecRun.NightlySize(always, [.. always, .. rare]).Except(seen));
     }
 }

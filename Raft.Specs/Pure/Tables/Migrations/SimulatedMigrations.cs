@@ -11,19 +11,23 @@ namespace Raft.Specs.Pure.Tables.Migrations;
 /// Migrations amid faults. An operator rolls the <see cref="ShopReleases"/> out and back in any order, and clients
 /// activate their versions at any moment. Whatever a handler reads must agree with a model that knows no migration.
 /// Afterwards a sound release must complete both migrations, and leave nothing of the old tables or of any copy.
+/// Then a backup from any stage is restored, the model goes back to it, and all this must hold again.
 /// </summary>
-internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) : IMachineOnFiles, IDisposable
+internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, ISet<string>? seen)
+    : IMachineOnFiles, IDisposable
 {
     private static readonly TypedBytes Bytes = TypedBytes.ForStorable(null);
 
     private readonly int _newest = 2 + (seed % 2);
     private readonly Random _random = new(seed);
     private readonly ShopReleases _releases = new(seed, 2 + (seed % 2));
-    private readonly Dictionary<long, (ShopModel Model, int Complete)> _states = new() { [0] = (new([], []), 0) };
+    private readonly ModelHistory<State> _states = new(new(new([], []), 0, IsCopying: false));
+    private readonly List<(byte[] File, long Position)> _backups = [];
     private readonly Dictionary<long, ShopRelease> _leaders = [];
     private readonly Dictionary<NodeId, NodeFiles> _files = [];
     private readonly Dictionary<NodeId, Replica> _running = [];
     private readonly List<Replica> _replicas = [];
+    private SimulatedCluster _cluster = null!;
     private ShopRelease _deployed;
     private long _frames = 900_000_000;
     private string? _wrongRead;
@@ -31,7 +35,7 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
     /// <summary>Changes the plan of a seed, so that it runs this state machine.</summary>
     public static SimulationPlan In(SimulationPlan plan, ISet<string>? seen = null) => SimulatedTables.In(plan) with
     {
-        User = () => new SimulatedMigrations(plan.Seed, seen),
+        User = () => new SimulatedMigrations(plan.Seed, new(SimulatedTables.In(plan)), seen),
         FaultTime = 2 * plan.FaultTime,
     };
 
@@ -64,6 +68,7 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
 
     public void Begin(SimulatedCluster cluster, TimeSpan faultTime)
     {
+        _cluster = cluster;
         for (var at = faultTime / 4; at < faultTime; at += TimeSpan.FromMilliseconds(_random.Next(500, 5000)))
         {
             var (release, next) = ((ShopRelease)(_random.Next(9) / 2), at);
@@ -93,30 +98,16 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
     public void AfterRecovery(SimulatedCluster cluster)
     {
         // Heavy faults let few commands through, so some more rollouts follow with only crashes.
-        for (var round = 0; round < 6; round++)
+        RollOutAtRandom(cluster, rounds: 6);
+        Complete(cluster);
+        for (var left = seed % 4 == 0 ? 2 : 1; left > 0; left--)
         {
-            RollOut(cluster, (ShopRelease)_random.Next(4));
-            cluster.Run(2 * cluster.Settings.ElectionTimeoutMax);
-            for (var left = 60; left > 0 && cluster.Leader is { } leader; left--)
-            {
-                cluster.Ask(leader, Frame(Command(_random)));
-                cluster.Run(TimeSpan.FromMilliseconds(_random.Next(20)));
-            }
-        }
-
-        RollOut(cluster, ShopRelease.Migrating);
-        for (var left = 200; cluster.Leader is not { } leader || !IsClean(_running[leader.Id]); left--)
-        {
-            if (left == 0)
-                throw new CheckFailed($"the migrations do not end: {_running[cluster.Leader!.Id].Engine.Versions}");
-            foreach (var command in (ReadOnlyMemory<byte>[])
-                [Write(new ShopReleases.Work(Repairs: true)), new ActivationRequest(_newest, false).Write()])
-            {
-                if (cluster.Leader is { } node && _running[node.Id].Engine.Versions.Oldest < _newest)
-                    cluster.Ask(node, Frame(command));
-            }
-
-            cluster.Run(TimeSpan.FromSeconds(1));
+            TakeBackup();
+            _cluster.Run(TimeSpan.FromSeconds(1));
+            RestoreAnyStage();
+            RollOutAtRandom(_cluster, rounds: 2);
+            restores.EndFaults();
+            Complete(_cluster);
         }
     }
 
@@ -154,6 +145,65 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
         }
     }
 
+    private void RollOutAtRandom(SimulatedCluster cluster, int rounds)
+    {
+        for (var round = 0; round < rounds; round++)
+        {
+            RollOut(cluster, (ShopRelease)_random.Next(4));
+            cluster.Run(2 * cluster.Settings.ElectionTimeoutMax);
+            for (var left = 60; left > 0 && cluster.Leader is { } leader; left--)
+            {
+                cluster.Ask(leader, Frame(Command(_random)));
+                if (left % 10 == 0)
+                    cluster.Ask(AnyNode(), cluster.Query(_random, ReadConsistency.Stale));
+                cluster.Run(TimeSpan.FromMilliseconds(_random.Next(20)));
+            }
+        }
+    }
+
+    private void Complete(SimulatedCluster cluster)
+    {
+        RollOut(cluster, ShopRelease.Migrating);
+        for (var left = 200; cluster.Leader is not { } leader || !IsClean(_running[leader.Id]); left--)
+        {
+            if (left == 0)
+                throw new CheckFailed(
+                    $"the migrations do not end: {_running[(cluster.Leader ?? cluster.All[0]).Id].Engine.Versions}");
+            foreach (var command in (ReadOnlyMemory<byte>[])
+                [Write(new ShopReleases.Work(Repairs: true)), new ActivationRequest(_newest, false).Write()])
+            {
+                if (cluster.Leader is { } node && _running[node.Id].Engine.Versions.Oldest < _newest)
+                    cluster.Ask(node, Frame(command));
+            }
+
+            cluster.Run(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    private SimulatedNode AnyNode() => _cluster.All[_random.Next(_cluster.All.Count)];
+
+    private void TakeBackup() => SimulatedRestores.TakeBackup(
+        _random.Next(3) > 0 && _cluster.Leader is { } leader ? leader : AnyNode(),
+        (file, position) => _backups.Add((file, _states.LastUpTo(position))));
+
+    /// <summary>Restores a backup under any release, also one that is too old or too new for it.</summary>
+    private void RestoreAnyStage()
+    {
+        var stages = _backups.GroupBy(backup => StageOf(_states[backup.Position])).ToList();
+        if (stages.Count == 0)
+            throw new CheckFailed("no node has given a backup");
+        var stage = stages[_random.Next(stages.Count)];
+        (var file, _states.Last) = stage.ElementAt(_random.Next(stage.Count()));
+        seen?.Add($"a backup from {stage.Key}");
+        _deployed = (ShopRelease)_random.Next(5);
+        _cluster = restores.Restore(_cluster, file);
+        _cluster.Run(4 * _cluster.Settings.ElectionTimeoutMax);
+    }
+
+    private string StageOf(State state) => state.IsCopying ? "during a copy"
+        : state.Complete == _newest ? "after the last switch"
+        : state.Complete < 2 ? "before a copy" : "between two migrations";
+
     /// <summary>Whether all work has ended. Then the node must have no other rows than those of the model.</summary>
     private bool IsClean(Replica replica)
     {
@@ -171,13 +221,22 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
     private ClientCommand Frame(ReadOnlyMemory<byte> command) =>
         new(new RegisterCommand(++_frames, _frames, 0, _frames).ToBytes(command.Span));
 
-    private (ShopModel, int) After(ShopModel model, int complete, CommandContext context, TableResult result)
+    private State After(State state, CommandContext context, TableResult result)
     {
+        var (model, complete, isCopying) = state;
         string[] reasons = ["cannot hold", "cannot be read", "exists only when", "waits for the", "the same values"];
         foreach (var reason in reasons.Where((result.Failure?.Message ?? "").Contains))
             seen?.Add(reason);
         foreach (var row in result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs))
-            seen?.UnionWith(TableJob.ReadAll(row.Value).Select(job => job.IsStuck ? "a stuck copy" : job.Subject));
+        {
+            var jobs = TableJob.ReadAll(row.Value);
+            seen?.UnionWith(jobs.Select(job => job.IsStuck ? "a stuck copy" : job.Subject));
+            isCopying = jobs.Any(job => job.Place is not null);
+        }
+
+        // A copy is short, so backups at random times would seldom meet one.
+        if (_random.Next(isCopying ? 12 : 150) == 0)
+            _cluster.After(TimeSpan.Zero, TakeBackup);
         if (_releases.Commands.TryGetValue((context.Index, context.Term), out var done))
         {
             var next = done.Aggregate(model, (before, step) => step(before));
@@ -190,13 +249,18 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
         if (now >= 2 && model.Orders.Values.DistinctBy(one => one.Amount).Count() < model.Orders.Count)
             throw new CheckFailed($"at {context.Index}, a unique index has duplicates");
         if (now < _newest || complete == _newest || complete == 0)      // the last release founds at the newest
-            return (model, now);
+            return new(model, now, isCopying);
 
         // All parts must have the size that the leader of the switch gives them.
         var factor = ShopReleases.FactorOf(_leaders[context.Term]);
         var sizes = model.Sizes.Seek().Aggregate(model.Sizes, (all, one) => all.SetItem(one.Key, one.Value * factor));
-        return (model with { Sizes = sizes }, now);
+        return new(model with { Sizes = sizes }, now, isCopying);
     }
+
+    /// <param name="Model">The rows.</param>
+    /// <param name="Complete">The last version whose migrations have switched.</param>
+    /// <param name="IsCopying">Whether a copy has begun, and waits for its switch.</param>
+    private sealed record State(ShopModel Model, int Complete, bool IsCopying);
 
     private sealed class Replica(
         SimulatedNode node, RegisterMachine registers, RaftTableMachine machine, NodeFiles files, ShopRelease release,
@@ -208,11 +272,8 @@ internal sealed class SimulatedMigrations(int seed, ISet<string>? seen = null) :
 
         protected override void Leads(long term) => run._leaders[term] = release;
 
-        protected override void Applied(CommandContext context, TableResult result)
-        {
-            if (!run._states.ContainsKey(context.Index))
-                run._states[context.Index] = run.After(Model, run._states[Position].Complete, context, result);
-        }
+        protected override void Applied(CommandContext context, TableResult result) =>
+            run._states.Applied(Position, context.Index, before => run.After(before, context, result));
 
         protected override void CheckQueries() => Answer(default);
 
