@@ -102,8 +102,14 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
         Complete(cluster);
         for (var left = seed % 4 == 0 ? 2 : 1; left > 0; left--)
         {
-            TakeBackup();
-            _cluster.Run(TimeSpan.FromSeconds(1));
+            // Each stage has its backups only by chance, and a leader may step down before it answers.
+            var before = _backups.Count;
+            for (var tries = 10; tries > 0 && _backups.Count == before; tries--)
+            {
+                TakeBackup(_cluster.Elect());
+                _cluster.RunUntil(() => _backups.Count > before, TimeSpan.FromSeconds(2));
+            }
+
             RestoreAnyStage();
             RollOutAtRandom(_cluster, rounds: 2);
             restores.EndFaults();
@@ -182,9 +188,8 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
 
     private SimulatedNode AnyNode() => _cluster.All[_random.Next(_cluster.All.Count)];
 
-    private void TakeBackup() => SimulatedRestores.TakeBackup(
-        _random.Next(3) > 0 && _cluster.Leader is { } leader ? leader : AnyNode(),
-        (file, position) => _backups.Add((file, _states.LastUpTo(position))));
+    private void TakeBackup(SimulatedNode node) =>
+        SimulatedRestores.TakeBackup(node, (file, position) => _backups.Add((file, _states.LastUpTo(position))));
 
     /// <summary>Restores a backup under any release, also one that is too old or too new for it.</summary>
     private void RestoreAnyStage()
@@ -236,7 +241,11 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
 
         // A copy is short, so backups at random times would seldom meet one.
         if (_random.Next(isCopying ? 12 : 150) == 0)
-            _cluster.After(TimeSpan.Zero, TakeBackup);
+        {
+            var node = _random.Next(3) > 0 && _cluster.Leader is { } leader ? leader : AnyNode();
+            _cluster.After(TimeSpan.Zero, () => TakeBackup(node));
+        }
+
         if (_releases.Commands.TryGetValue((context.Index, context.Term), out var done))
         {
             var next = done.Aggregate(model, (before, step) => step(before));
