@@ -30,15 +30,7 @@ public sealed class PlacedTablesSpecs
             await Write(0, Batch);
 
         release.HasIndex = true;
-        await set.Start(3, 4);
-        var settled = set.Settled();
-        for (var round = 0; round < 20 || !settled.IsCompleted; round++)
-        {
-            release.Pace(round is >= 5 and < 15 ? 1 : 0);
-            await Write(round % 5, 1);
-        }
-
-        await settled;
+        await GrowToFiveHosts(set, release, host => Write(host, 1));
 
         Assert.Contains("parcels:Weight  building", (await set.Online(0, "tables", "--group", "bank-1")).Output);
         Assert.All(set.Running, host => Assert.NotEqual(0, set.SetOf(host).Latest!.View.Shards
@@ -82,15 +74,7 @@ public sealed class PlacedTablesSpecs
         await set.Settled();
         await Wait.For("all shards are activated", () => set.Raft("activate", "2"), done => done.Code == 0);
 
-        await set.Start(3, 4);
-        var settled = set.Settled();
-        for (var round = 0; round < 20 || !settled.IsCompleted; round++)
-        {
-            release.Pace(round is >= 5 and < 15 ? 1 : 0);
-            await Write(round % 5, 1);
-        }
-
-        await settled;
+        await GrowToFiveHosts(set, release, host => Write(host, 1));
         Assert.Matches("migration.*running", (await set.Online(0, "tables", "--group", "bank-1")).Output);
         await set.Online(0, "backup", set.Backup);
         RaftCatalog.Verify(set.Backup, () => new Parcels(release));
@@ -299,6 +283,20 @@ public sealed class PlacedTablesSpecs
 
     private static Task<RaftDone[]> Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
         depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));
+
+    /// <summary>Writes through all hosts while the shards move. The background work takes only a few steps.</summary>
+    private static async Task GrowToFiveHosts(PlacedHosts set, Release release, Func<int, Task> write)
+    {
+        await set.Start(3, 4);
+        var settled = set.Settled();
+        for (var round = 0; round < 20 || !settled.IsCompleted; round++)
+        {
+            release.Pace(round is >= 5 and < 15 ? 1 : 0);
+            await write(round % 5);
+        }
+
+        await settled;
+    }
 
     private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
     {

@@ -118,6 +118,7 @@ internal static class FrozenStockroom
     /// <summary>Waits until a step has used up the room, and returns the size of the state.</summary>
     private static async Task<long> Paused(RaftClient node, long maxBytes)
     {
+        // The node runs in real time, and a released version has no event for a paused step.
         using var late = new CancellationTokenSource(MaxWait);
         while (await BytesOf(node) < maxBytes / 16 * 15)
             await Task.Delay(50, late.Token);

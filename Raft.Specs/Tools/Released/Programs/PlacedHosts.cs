@@ -61,6 +61,7 @@ internal sealed class PlacedHosts<TMachine>(string data, int[] ports) : IAsyncDi
             await app.DisposeAsync();
     }
 
+    /// <summary>Polls, because the hosts run in real time, and show their progress only when they are asked.</summary>
     private static async Task Until(Func<Task<bool>> isDone)
     {
         using var late = new CancellationTokenSource(MaxWait);
