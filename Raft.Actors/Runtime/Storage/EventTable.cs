@@ -184,7 +184,7 @@ internal sealed class EventTable : IDisposable
         _begin?.Dispose();
         _commit?.Dispose();
         _insert?.Dispose();
-        _file.Dispose();
+        SqliteFile.Close(_file);
     }
 
     /// <summary>Stores a number in the database itself, and not only in its log.</summary>

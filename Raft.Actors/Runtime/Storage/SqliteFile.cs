@@ -11,8 +11,8 @@ namespace Raft.Actors.Storage;
 /// </summary>
 internal static class SqliteFile
 {
-    /// <summary>The endings of the files that SQLite keeps beside a database.</summary>
-    public static readonly string[] Companions = ["-wal", "-shm", "-journal"];
+    /// <summary>The endings of the files that lie beside a database.</summary>
+    public static readonly string[] Companions = ["-wal", "-shm", "-journal", ClosingNote.Ending];
 
     private const int UsualPageBytes = 4096, UsualLogBytes = 4_000 << 10;
 
@@ -143,6 +143,7 @@ internal static class SqliteFile
             connection.Open();
             WriteAheadLog.Check(connection.DataSource);
             RollbackJournal.Check(connection.DataSource);
+            ClosingNote.CheckAndDelete(connection.DataSource);
             if (file is null)                   // any other file is written once, and then renamed
                 WriteAheadLog.KeepFile(connection.Handle!);
             SetUp(connection.DataSource, pageBytes, connection.Run);
@@ -163,6 +164,15 @@ internal static class SqliteFile
             connection.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Closes a connection that <see cref="Open"/> has made to the file of a plug-in's settings.</summary>
+    public static void Close(SqliteConnection connection)
+    {
+        var file = connection.DataSource;
+        connection.Dispose();
+        if (file.Length > 0)
+            ClosingNote.Write(file);
     }
 
     /// <summary>

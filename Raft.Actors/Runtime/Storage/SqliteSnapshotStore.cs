@@ -271,7 +271,8 @@ public sealed partial class SqliteSnapshotStore : ActorBase
 
     private void Close()
     {
-        _file?.Dispose();
+        if (_file is not null)
+            SqliteFile.Close(_file);
         _file = null;
     }
 

@@ -1,8 +1,10 @@
+using Microsoft.Data.Sqlite;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 using Raft.Persistence.Machine;
 using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.InProcess.Runtime.Node;
@@ -65,6 +67,44 @@ public sealed class CopiedTwiceSpecs
         }
     }
 
+    /// <summary>A program such as <c>sqlite3</c> deletes the empty log of each database that it has read.</summary>
+    [UnixTheory]
+    [InlineData("tables", "*.db")]
+    [InlineData("store", "*.db")]
+    [InlineData("machine", "*.db")]
+    [InlineData("journal", "*.db")]
+    [InlineData("tables", "journal.db")]
+    [InlineData("tables", "snapshots.db")]
+    [InlineData("tables", "*-*.db")]
+    public async Task It_is_the_same_if_another_program_opens_the_stopped_folder(string use, string databases)
+    {
+        for (var seed = 1; seed <= SpecRun.Size(2, 12); seed++)
+        {
+            await using var move = new Move(Uses[use], new Random(seed));
+            await move.CopyWhileItRuns();
+            await move.RunOn(replacesState: false);
+            await move.StopAndOpen(databases);
+            await move.StopAndCopy(isKilled: false);
+
+            var found = await move.CountInCopy();
+            Assert.True(found is null || found == move.Written, $"seed {seed}: it has {found} of {move.Written}");
+            if (databases == "*.db")
+                Assert.Contains("-wal is older than the last stop", move.Refusal);
+        }
+    }
+
+    [UnixTheory]
+    [InlineData("tables")]
+    [InlineData("machine")]
+    public async Task The_log_of_an_earlier_version_that_has_crashed_after_the_stop_is_used(string use)
+    {
+        await using var move = new Move(Uses[use], new Random(1));
+        await move.RunOnAndKeepTheNotesOfAStop();
+        await move.StopAndCopy(isKilled: true);
+
+        Assert.Equal(move.Written, await move.CountInCopy());
+    }
+
     private static async Task Execute(RaftClient client, ReadOnlyMemory<byte> command) =>
         Assert.IsType<CommandAnswer.Committed>(await client.Execute(command, MaxWait));
 
@@ -108,6 +148,35 @@ public sealed class CopiedTwiceSpecs
             {
                 await Start(_old, memory);
                 await Work(random.Next(10, 20));
+            }
+        }
+
+        /// <summary>Leaves the files as a version does that knows no <see cref="ClosingNote"/>.</summary>
+        public async Task RunOnAndKeepTheNotesOfAStop()
+        {
+            await Start(_old, OnDisk);
+            await Work(5);
+            await Stop();
+            var notes = Directory.GetFiles(_old, $"*{ClosingNote.Ending}").ToDictionary(one => one, File.ReadAllBytes);
+            Assert.Equal(2, notes.Count);
+            await Start(_old, OnDisk);
+            await Work(5);
+            foreach (var (path, bytes) in notes)
+                await File.WriteAllBytesAsync(path, bytes);
+        }
+
+        public async Task StopAndOpen(string databases)
+        {
+            await Stop();
+            foreach (var file in Directory.GetFiles(_old, databases, SearchOption.AllDirectories))
+            {
+                using (var connection = new SqliteConnection($"{SqliteFile.ConnectionTo(file)};Pooling=False"))
+                {
+                    await connection.OpenAsync();
+                    connection.Run("SELECT COUNT(*) FROM sqlite_master");
+                }
+
+                Assert.False(File.Exists(file + "-wal"));
             }
         }
 

@@ -29,7 +29,8 @@ public sealed class FlippedBitSpecs(Xunit.Abstractions.ITestOutputHelper output)
         await Fill();
         var files = _group.Files(Damaged).Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).ToList();
         var data = files.FindAll(
-            file => file.Bytes.Length > 0 && Path.GetExtension(file.Path) is not (".lock" or ".db-shm"));
+            file => file.Bytes.Length > 0
+                && Path.GetExtension(file.Path) is not (".lock" or ".db-shm" or ".db-closed"));
         var (random, repaired, stopped) = (new Random(1), 0, 0);
         for (var flip = 0; flip < Flips; flip++)
         {
