@@ -60,7 +60,7 @@ internal enum Blockers
     /// <summary>It has that order, and is still empty.</summary>
     BeingFounded = 1 << 17,
 
-    /// <summary>Its release would misread its tables.</summary>
+    /// <summary>Its release would misread its tables, or needs a newer library on another member.</summary>
     Incompatible = 1 << 20,
 
     /// <summary>Its release adds to its tables, and their catalog does not have that yet.</summary>

@@ -22,6 +22,8 @@ internal sealed class TableWatch(
     /// <summary>The pause after a step of a copy, as a multiple of the time that the step has taken.</summary>
     private const int CopyPause = 3;
 
+    private const string UpgradeFirst = "Roll back, and upgrade the library in a release of its own";
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly MemberReleases _releases = new(node, tables);
@@ -43,17 +45,16 @@ internal sealed class TableWatch(
 
     public bool MayWork => tables.Fit == TableFit.Fits;
 
-    public Blockers Blockers => !HasCatalog ? Blockers.None : tables.Fit switch
-    {
-        TableFit.Incompatible => Blockers.Incompatible,
-        TableFit.Undeclared => Blockers.Undeclared,
-        _ => AwaitsLibrary ? Blockers.Undeclared : Blockers.None,
-    };
+    public Blockers Blockers => !HasCatalog ? Blockers.None
+        : tables.Fit == TableFit.Incompatible || AwaitsLibrary ? Blockers.Incompatible
+        : tables.Fit == TableFit.Undeclared ? Blockers.Undeclared
+        : Blockers.None;
 
     public IEnumerable<Symptom> Symptoms =>
         !HasCatalog ? []
         : tables.Mismatch is { } why
             ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
+        : AwaitsLibrary ? tables.Symptoms.Prepend(OldLibrary)
         : node.Role is Leader && _room.WhyPaused is { } full ? tables.Symptoms.Concat(tables.Paused(full))
         : tables.Symptoms;
 
@@ -67,10 +68,22 @@ internal sealed class TableWatch(
     private bool AwaitsLibrary =>
         tables.NeedsLibrary is not null && HasOldLibrary && !tables.Binding.Catalog.HasChangedTypes;
 
-    // A follower hears only from its leader, so what it knows of the others may be out of date.
-    private bool HasOldLibrary => node.Ledger.Configuration.Members.Keys.Any(member =>
-        (node.Role is Leader || member == Replica.Leader)
-        && Replica.Levels.Of(member).Library is > 0 and < FeatureLevel.Migrations);
+    private bool HasOldLibrary => WithOldLibrary.Any();
+
+    // A follower hears only from its leader, which records the levels of the others in the configuration.
+    private IEnumerable<NodeId> WithOldLibrary =>
+        from member in node.Ledger.Configuration.Members.Values
+        let isHeard = node.Role is Leader || member.Node == Replica.Leader || member.Node == node.Settings.Node
+        where (isHeard ? Replica.Levels.Of(member.Node) : member.Levels).Library is > 0 and < FeatureLevel.Migrations
+        select member.Node;
+
+    private Symptom OldLibrary => new(
+        ProblemCode.TablesIncompatible, node.Settings.Node,
+        $"The group refuses this node's release, because {tables.NeedsLibrary}. An earlier version runs on "
+        + $"{string.Join(", ", WithOldLibrary)}.")
+    {
+        Advice = $"No data has changed. {UpgradeFirst}.",
+    };
 
     // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
     private bool HasCatalog =>
@@ -130,8 +143,7 @@ internal sealed class TableWatch(
             return HandOver(why);
         if (isBlocked && _warned != tables.NeedsLibrary)
             observer.Warns(
-                $"The group refuses this release, because {_warned = tables.NeedsLibrary}. Roll back, and upgrade the "
-                + "library in a release of its own", null);
+                $"The group refuses this release, because {_warned = tables.NeedsLibrary}. {UpgradeFirst}", null);
         if (isBlocked && Handover.FromIncompatible() is { } giving)
             return giving;
         if (!isBlocked && tables.Warning is { } warning && _warned != warning)

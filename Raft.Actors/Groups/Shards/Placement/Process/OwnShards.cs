@@ -61,7 +61,7 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
         // The catalog of an abandoned copy no longer changes, so the leader's acceptance overrules it.
         var mismatch = RefusalOf(group, shard);
         if (link.Serving.Has(Blockers.Incompatible) && link.Tables is { IsDeclared: false } tables)
-            mismatch = tables.Mismatch;
+            mismatch = tables.Mismatch ?? mismatch;
         return stage == NodeStage.Running
             ? known with
             {
