@@ -77,7 +77,8 @@ internal sealed class CatalogBinding
         (Catalog, Release, Schema) = (catalog, release, schema);
         (Declared, var differences) = CatalogMerge.Of(catalog, schema);
         (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
-        WithOwnFacts = differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : catalog;
+        (WithOwnFacts, HasTooManyFacts) =
+            differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : (catalog, false);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
         AddsChangedTypes = Fit == TableFit.Undeclared && Declared.HasChangedTypes && !catalog.HasChangedTypes;
@@ -107,6 +108,9 @@ internal sealed class CatalogBinding
     public TableCatalog WithOwnFacts { get; }
 
     public bool HasFacts { get; }
+
+    /// <summary>Whether <see cref="WithOwnFacts"/> lacks the facts of this release, because of their size.</summary>
+    public bool HasTooManyFacts { get; }
 
     public TableFit Fit { get; }
 

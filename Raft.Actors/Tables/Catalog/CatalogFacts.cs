@@ -13,6 +13,13 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 internal static class CatalogFacts
 {
+    /// <summary>The warning for a release whose facts are not recorded.</summary>
+    public const string TooMany =
+        "The numbers of this release's enum members and the names of its tuple elements need more than 64 KiB, so the "
+        + "catalog of the tables does not record them. A later release that renumbers or reorders them may be "
+        + "accepted, and would misread the stored values. Never change them, or store large enums by name";
+
+    // A command's result has to hold the row too, and no command runs before the row is written.
     private const int MaxBytes = 64 << 10;
 
     public static bool ExistIn(TableCatalog catalog) => catalog.Root.Flatten().Any(HasFacts);
@@ -30,12 +37,17 @@ internal static class CatalogFacts
         return null;
     }
 
-    /// <summary>Adds the facts of a release that fits. Returns the same catalog if it has them already.</summary>
-    public static TableCatalog Learn(TableCatalog catalog, Shape ownRoot) =>
-        Learn(catalog.Root, ownRoot) is var root && !ReferenceEquals(root, catalog.Root)
-        && catalog with { Root = root } is var next && RowOf(next) is not null
-            ? next
-            : catalog;
+    /// <summary>
+    /// Adds the facts of a release that fits. Returns the same catalog if it has them already, or if they are too many.
+    /// </summary>
+    public static (TableCatalog Catalog, bool AreTooMany) Learn(TableCatalog catalog, Shape ownRoot)
+    {
+        var root = Learn(catalog.Root, ownRoot);
+        if (ReferenceEquals(root, catalog.Root))
+            return (catalog, false);
+        var next = catalog with { Root = root };
+        return RowOf(next) is null ? (catalog, ExistIn(next)) : (next, false);
+    }
 
     /// <summary>The row with a catalog's facts, or null if it has none or too many.</summary>
     public static Row? RowOf(TableCatalog catalog)

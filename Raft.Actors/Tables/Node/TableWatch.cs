@@ -31,7 +31,7 @@ internal sealed class TableWatch(
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
     private (TimeSpan At, long Index) _choreBegan;
     private string? _warned;
-    private bool _hasCheckedRestore;
+    private bool _hasCheckedRestore, _hasWarnedOfFacts;
 
     /// <summary>
     /// What each message tells the peers: the <see cref="TableEngine.StepsHash"/> once this node has applied the
@@ -148,6 +148,8 @@ internal sealed class TableWatch(
             return giving;
         if (!isBlocked && tables.Warning is { } warning && _warned != warning)
             observer.Warns(_warned = warning, null);
+        if (!_hasWarnedOfFacts && (_hasWarnedOfFacts = tables.Binding.HasTooManyFacts))
+            observer.Warns(CatalogFacts.TooMany, null);
         while (tables.LocalTimes.Warnings.TryDequeue(out var localTime))
             observer.Warns(localTime, null);
         if (tables.Fit == TableFit.Undeclared)

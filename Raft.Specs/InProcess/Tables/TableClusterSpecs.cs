@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -17,6 +18,23 @@ public sealed class TableClusterSpecs : IDisposable
     private RaftTestCluster Cluster => _ward.Cluster;
 
     public void Dispose() => _ward.Dispose();
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(60, 1)]
+    public void A_node_warns_once_if_the_catalog_has_no_room_for_the_numbers_of_its_enums(int tables, int warnings)
+    {
+        var users = new UserTables(_ward, nodes: 1, first: () => Release(email => new User(email), (release, _) =>
+        {
+            for (var table = 0; table < tables; table++)
+                release.Has<int, Shortcut>($"shortcuts{table}");
+        }));
+
+        users.Send(new Put(1, "ana"));
+        users.Send(new Put(2, "bob"));
+
+        Assert.Equal(warnings, Cluster.Log.Count(line => line.Contains(CatalogFacts.TooMany)));
+    }
 
     [Fact]
     public void A_new_follower_gets_its_default_and_its_index_from_an_old_leader_without_any_request()
@@ -313,4 +331,7 @@ public sealed class TableClusterSpecs : IDisposable
 
     [RaftType("mail")]
     private sealed record Mail(int Copies = 1) : IRaftEffect;
+
+    private sealed record Shortcut(
+        [property: JsonConverter(typeof(JsonNumberEnumConverter<ConsoleKey>))] ConsoleKey Key);
 }
