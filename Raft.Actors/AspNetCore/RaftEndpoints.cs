@@ -35,4 +35,21 @@ public static class RaftEndpoints
         new GroupRoutes(endpoints.ServiceProvider, access).Map(routes);
         return routes;
     }
+
+    /// <summary>
+    /// Lets <c>raft correct</c> change the rows of tables, which bypasses your handlers:
+    /// <c>app.MapRaft("/raft").RequireAuthorization("operators").AllowCorrections("data-fixers")</c>. Without this
+    /// call nobody can.
+    /// </summary>
+    /// <param name="routes">The result of <see cref="MapRaft"/>.</param>
+    /// <param name="policy">
+    /// The name of an authorization policy. A user needs it in addition to those of an administrator. The host does not
+    /// start if it does not exist.
+    /// </param>
+    public static IEndpointConventionBuilder AllowCorrections(this IEndpointConventionBuilder routes, string policy)
+    {
+        ArgumentNullException.ThrowIfNull(routes);
+        ArgumentException.ThrowIfNullOrEmpty(policy);
+        return routes.WithMetadata(new CorrectionPolicy(policy));
+    }
 }

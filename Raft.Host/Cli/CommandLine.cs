@@ -98,7 +98,9 @@ public static class CommandLine
         ("Change the cluster",
             [new AddVerb(), new PromoteVerb(), new RemoveVerb(), new TransferVerb(), new ActivateVerb()]),
         ("Run nodes", [new InitVerb(), new NodeVerb(), new BootstrapVerb(), new SnapshotVerb()]),
-        ("Operate your state machine", [new FailuresVerb(), new ClockVerb(), new TablesVerb(), new ExportVerb()]),
+        ("Operate your state machine", [
+            new FailuresVerb(), new ClockVerb(), new TablesVerb(), new ExportVerb(), new CorrectVerb(),
+        ]),
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
         ("Save and repair", [
             new BackupVerb(), new VerifyVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb(),

@@ -76,6 +76,22 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
     public async Task<bool> IsAdmin(HttpContext context) => adminPolicy is null
         || (await Evaluate(context, await Policies(context).GetPolicyAsync(adminPolicy))).Succeeded;
 
+    /// <summary>Why an administrator may not correct rows, or null.</summary>
+    public async Task<string?> WhyNoCorrections(HttpContext context)
+    {
+        var policies = context.GetEndpoint()!.Metadata.GetOrderedMetadata<CorrectionPolicy>();
+        if (policies.Count == 0)
+            return $"The application allows no corrections. Add .AllowCorrections(policy) to its MapRaft(\"{path}\").";
+        foreach (var name in policies.Select(policy => policy.Name))
+        {
+            if (await Policies(context).GetPolicyAsync(name) is not { } policy
+                || !(await Evaluate(context, policy)).Succeeded)
+                return $"Corrections need the policy '{name}'.";
+        }
+
+        return null;
+    }
+
     /// <summary>Answers a user who is no administrator.</summary>
     public Task Refuse(HttpContext context) => Problems.Forbidden(
         context, $"Changes, backups, the state and the commands need the policy '{adminPolicy}'.");
@@ -107,6 +123,11 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
 
     [LoggerMessage(LogLevel.Information, "{User} has sent {Method} {Path}, with the result {Status}")]
     public partial void LogChange(string user, string method, PathString path, int status);
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "{User} has sent a correction of {Rows} rows to {Group}, with the outcome {Outcome} and the reason: {Reason}")]
+    public partial void LogCorrection(string user, int rows, string group, string reason, string outcome);
 
     private static IAuthorizationPolicyProvider Policies(HttpContext context) =>
         context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
@@ -148,17 +169,20 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
             throw new InvalidOperationException(
                 $"{call} has both RequireAuthorization and AllowAnonymous, and the second would open it to everyone. "
                 + "Remove one of them, also from a MapGroup around it.");
+        var forCorrections = route.Metadata.OfType<CorrectionPolicy>().Select(policy => policy.Name).ToList();
         if (!isClosed && adminPolicy is null)
         {
             if (!HostMiddleware.OwnOf(route.Metadata).OfType<IAllowAnonymous>().Any())
                 WarnOnce("everyone", "A MapGroup around it has AllowAnonymous. Move it out of that group and add "
                     + "RequireAuthorization, or call AllowAnonymous on MapRaft itself if that is intended");
-            return;
+            if (forCorrections.Count == 0)
+                return;
         }
 
         var known = services.GetService<IAuthorizationPolicyProvider>() ?? throw new InvalidOperationException(
             $"{call} has a policy, so add services.AddAuthentication(…) and services.AddAuthorization(…).");
-        var names = route.Metadata.OfType<IAuthorizeData>().Select(one => one.Policy).Append(adminPolicy);
+        var names = route.Metadata.OfType<IAuthorizeData>().Select(one => one.Policy).Append(adminPolicy)
+            .Concat(forCorrections);
         if (names.OfType<string>().FirstOrDefault(name => known.GetPolicyAsync(name).Result is null) is { } unknown)
             throw new InvalidOperationException(
                 $"{call} names the policy '{unknown}', which does not exist. Add it in services.AddAuthorization(…).");

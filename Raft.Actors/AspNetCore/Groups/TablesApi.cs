@@ -34,12 +34,15 @@ internal static class TablesApi
     public static Task RebuildIndex(GroupSite site, HttpContext context) =>
         ChangeIndex(site, context, TableRequestKind.RebuildIndex);
 
+    /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
+    public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>
+        site.Group.Link.Tables is not null || await Begin(site, context) is not null;
+
     /// <summary>The leader does that, so this host needs no replica.</summary>
     private static async Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind)
     {
         var request = TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!));
-        if (await ContentsApi.Read(context) is { } asked
-            && (site.Group.Link.Tables is not null || await Begin(site, context) is not null)
+        if (await ContentsApi.Read(context) is { } asked && await HasTables(site, context)
             && await AdminRequestsApi.Order(site, context, request, asked) is { } done)
             await context.Response.WriteAsJsonAsync(
                 new IndexChangedBody(done.Index), MachineJson.Bodies.IndexChangedBody);

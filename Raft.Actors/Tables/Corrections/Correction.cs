@@ -28,6 +28,9 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     /// <summary>The number of its shard, from 1. It is null or 1 for a group that is no shard.</summary>
     public int? Shard { get; init; }
 
+    /// <summary>The key by which the application routes requests for these rows. It can replace the shard.</summary>
+    public string? RoutingKey { get; init; }
+
     /// <summary>The shard's history: see <see cref="HistoryOf"/>. A line that inserts a row needs it.</summary>
     public string? History { get; init; }
 
@@ -49,13 +52,17 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
 
     /// <summary>Reads one JSON object in UTF-8.</summary>
     /// <exception cref="FormatException">It is no correction. The message says what to change.</exception>
-    public static Correction Read(ReadOnlySpan<byte> json)
+    public static Correction Read(ReadOnlySpan<byte> json) => Parse(json, nesting: 0, Read);
+
+    /// <summary>Reads JSON that has corrections some levels below its root.</summary>
+    public static T Parse<T>(ReadOnlySpan<byte> json, int nesting, Func<JsonElement, T> read)
     {
         if (!Utf8.IsValid(json))
             throw new FormatException("it is not valid UTF-8. Save the file in that encoding");
         try
         {
-            return Read(JsonElement.Parse(json, new() { MaxDepth = MaxDepth, AllowDuplicateProperties = false }));
+            return read(
+                JsonElement.Parse(json, new() { MaxDepth = MaxDepth + nesting, AllowDuplicateProperties = false }));
         }
         catch (Exception broken) when (broken is JsonException or InvalidOperationException)
         {
@@ -70,6 +77,8 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
         to.WriteStartObject();
         if (Shard is { } shard)
             to.WriteNumber("shard", shard);
+        if (RoutingKey is not null)
+            to.WriteString("routingKey", RoutingKey);
         if (History is not null)
             to.WriteString("history", History);
         if (Version is { } version)
@@ -107,14 +116,15 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
             to.WriteNullValue();
     }
 
-    private static Correction Read(JsonElement line)
+    public static Correction Read(JsonElement line)
     {
-        CheckFields(line, "a correction", "shard", "history", "version", "note", "rows");
+        CheckFields(line, "a correction", "shard", "routingKey", "history", "version", "note", "rows");
         if (Field(line, "rows") is not { ValueKind: JsonValueKind.Array } rows || rows.GetArrayLength() == 0)
             throw new FormatException("""it needs "rows":[{"table":…,"key":…,"before":…,"after":…}]""");
         return new([.. rows.EnumerateArray().Select(ReadRow)])
         {
             Shard = Number(line, "shard"),
+            RoutingKey = Text(line, "routingKey"),
             History = Text(line, "history"),
             Version = Number(line, "version"),
             Note = Text(line, "note"),
@@ -134,7 +144,7 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
             Field(row, "before"), Field(row, "after"));
     }
 
-    private static void CheckFields(JsonElement value, string what, params string[] names)
+    public static void CheckFields(JsonElement value, string what, params string[] names)
     {
         if (value.ValueKind != JsonValueKind.Object)
             throw new FormatException($"{what} must be a JSON object, and not {Quote(value.GetRawText())}");
@@ -142,14 +152,14 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
             throw new FormatException($"{what} has no field \"{Quote(odd)}\", only {string.Join(", ", names)}");
     }
 
-    private static JsonElement? Field(JsonElement of, string name) =>
+    public static JsonElement? Field(JsonElement of, string name) =>
         of.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
 
-    private static string? Text(JsonElement of, string name) => Field(of, name) is not { } value ? null
+    public static string? Text(JsonElement of, string name) => Field(of, name) is not { } value ? null
         : value.ValueKind == JsonValueKind.String ? value.GetString()
         : throw new FormatException($"\"{name}\" must be a string, and not {Quote(value.GetRawText())}");
 
-    private static int? Number(JsonElement of, string name) => Field(of, name) is not { } value ? null
+    public static int? Number(JsonElement of, string name) => Field(of, name) is not { } value ? null
         : value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var number) && number > 0 ? number
         : throw new FormatException($"\"{name}\" must be a whole number from 1, and not {Quote(value.GetRawText())}");
 }

@@ -36,6 +36,13 @@ internal sealed class Receipts(
             : throw new CommandFailedException($"the key {once.Property} has more than {TableLimits.KeyBytes} bytes");
     }
 
+    /// <summary>The receipt of a line of corrections. It has the name of no command, because none is empty.</summary>
+    public static Receipts OfCorrection(TableTransaction tables, UInt128 id, int occurrence, long clockMs, long keepMs)
+    {
+        var name = new CompactWriter().Byte(ByKey).Text("").Integer(id).Number(occurrence);
+        return new(tables, Row.Key(TableHead.Receipts, name.Written), "", new(""), clockMs, keepMs);
+    }
+
     /// <summary>
     /// The second rows of the receipts that have ended before a time. The search begins where the last one has ended,
     /// so it does not pass all deleted rows that wait for a snapshot.
@@ -56,16 +63,19 @@ internal sealed class Receipts(
         }
     }
 
+    /// <summary>Whether the key has been used, and its time has not ended.</summary>
+    public bool Exists() => (_old = tables.Rows.Find(key)) is not null && EndOf(_old) >= clockMs;
+
     /// <summary>The reply to the command that has used this key, or null if none has.</summary>
     /// <param name="bytes">Reads and writes as this release does.</param>
     /// <param name="type">The type of the reply in this release.</param>
     /// <exception cref="CommandFailedException">That reply is not one to this command.</exception>
     public ReadOnlyMemory<byte>? FirstReply(TypedBytes bytes, Type type)
     {
-        _old = tables.Rows.Find(key);
-        var from = new CompactReader(_old?.Value ?? default);
-        if (_old is null || from.Number() < clockMs)
+        if (!Exists())
             return null;
+        var from = new CompactReader(_old!.Value);
+        from.Number();                          // its end
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
         var problem = !IsRepetitionOf(json, revision) ? "with other values"
             : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why

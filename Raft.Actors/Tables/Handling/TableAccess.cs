@@ -222,7 +222,7 @@ internal sealed class TableAccess(
         }
     }
 
-    private bool HasUndeclaredNull(object row)
+    public bool HasUndeclaredNull(object row)
     {
         try
         {

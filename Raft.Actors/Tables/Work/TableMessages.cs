@@ -17,6 +17,9 @@ internal enum TableRequestKind : byte
 
     /// <summary>A chore that only erases.</summary>
     CleanUp = 4,
+
+    /// <summary>A <see cref="CorrectionOrder"/> follows. A leader of version 0.7.0 needs an upgrade for it.</summary>
+    Correct = 5,
 }
 
 /// <summary>The frames of those commands.</summary>

@@ -41,6 +41,10 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 return DropIndex(IndexOf(name));
             case (TableRequestKind.RebuildIndex, var name):
                 return RebuildIndex(IndexOf(name));
+            case (TableRequestKind.Correct, var body):
+                var corrector = new Corrector(release, tables, CorrectionOrder.Read(body), Leader?.History, clockMs);
+                Reply = corrector.Run();
+                return corrector.Name;
             default:
                 throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka does not know this request");
         }

@@ -39,7 +39,7 @@ app.MapGet("/stock", (string? next) => inventory.TryRead(new ListProducts(next))
     page => Results.Ok(page.Select(item => new { Sku = item.Key, item.Value.Free, item.Value.Reserved }))));
 app.MapGet("/sold-out", (string? next) => inventory.TryRead(new ListSoldOut(next)).ToHttpResult());
 app.MapGet("/leader", (RaftGroup group) => new { Leader = group.Leadership.Leader?.Value });
-app.MapRaft("/raft").RequireAuthorization("operators");
+app.MapRaft("/raft").RequireAuthorization("operators").AllowCorrections("operators");
 app.RunOrExplain();
 
 static IResult FreeItems(long value) => Results.Ok(new { value });

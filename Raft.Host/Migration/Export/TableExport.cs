@@ -40,7 +40,8 @@ internal sealed class TableExport : IDisposable
             _database = new(_file.Stream.Name, cancel);
             _database.Run($"""
                 CREATE TABLE {_names.Take(Positions)} (
-                  shard INTEGER PRIMARY KEY, shards INTEGER, name TEXT, history TEXT, position INTEGER, taken TEXT);
+                  shard INTEGER PRIMARY KEY, shards INTEGER, name TEXT, history TEXT, position INTEGER, taken TEXT,
+                  version INTEGER);
                 CREATE TABLE {_names.Take(ExportedTable.Columns)} (table_name TEXT, name TEXT, path TEXT, type TEXT)
                 """);
         }
@@ -70,10 +71,11 @@ internal sealed class TableExport : IDisposable
         var progress = new StepProgress(_report);
         progress.Begin($"reading {group ?? "the backup"}", backup.Length);
         backup.Progress = progress.Add;
+        var version = TableCatalog.Empty.CompleteVersion;
         try
         {
             Applier.SkipHead(backup);
-            RowImage<TableHead>.Read(backup, image => Copy(image.Rows, shard));
+            RowImage<TableHead>.Read(backup, image => Copy(image.Rows, shard, ofCatalog => version = ofCatalog));
         }
         catch (Exception odd) when (odd is EndOfStreamException or not (IOException or OperationCanceledException))
         {
@@ -85,7 +87,7 @@ internal sealed class TableExport : IDisposable
         _shards.Add(shard);
         _database.Insert(
             Positions, $"{number}", $"{Math.Max(1, record.Shards)}", group, shard.History, $"{shard.Position}",
-            shard.Taken?.ToString("yyyy-MM-dd HH:mm:ss.FFF", CultureInfo.InvariantCulture));
+            shard.Taken?.ToString("yyyy-MM-dd HH:mm:ss.FFF", CultureInfo.InvariantCulture), $"{version}");
     }
 
     /// <summary>Builds the indexes, and gives the file its name.</summary>
@@ -120,7 +122,7 @@ internal sealed class TableExport : IDisposable
         _file.Dispose();
     }
 
-    private void Copy(IEnumerable<Row> rows, ExportedShardBody shard)
+    private void Copy(IEnumerable<Row> rows, ExportedShardBody shard, Action<int> onVersion)
     {
         var (inserters, counts) = (new Dictionary<long, RowInserter>(), new Dictionary<long, long>());
         try
@@ -150,6 +152,7 @@ internal sealed class TableExport : IDisposable
                 case MetaKind.Catalog:
                     var catalog = TableCatalog.Read(row.Value);
                     CheckSameForms(catalog, shard.Name ?? "");
+                    onVersion(catalog.CompleteVersion);
                     foreach (var table in catalog.Tables)
                         inserters[table.Id] = new(_database, TableOf(table.Name), catalog, table, shard.Shard);
                     break;

@@ -60,7 +60,7 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <summary>Adds more groups, with the section of the node.</summary>
     public Action<IServiceCollection, IConfigurationSection> Groups { get; init; } = (_, _) => { };
 
-    public Action<WebApplication> Map { get; init; } =
+    public Action<WebApplication> Map { get; set; } =
         app => app.MapGroup("/ops").MapRaft("/raft", adminPolicy: "admins").RequireAuthorization("viewers");
 
     public string Settings => Path.Combine(Folder, "appsettings.json");

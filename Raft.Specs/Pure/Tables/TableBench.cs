@@ -100,6 +100,8 @@ public abstract class TableBench : ILeaderInputs
 
     public string? WhyFull { get; set; }
 
+    public string? History { get; set; } = "h1";
+
     bool ILeaderInputs.Records => true;
 
     long ILeaderInputs.SpareBytes => long.MaxValue;

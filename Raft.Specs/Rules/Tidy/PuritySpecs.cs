@@ -63,6 +63,7 @@ public sealed class PuritySpecs
 
     [Theory]
     [InlineData("Runtime/Node/Peers/Windows/HostWindow.cs")]
+    [InlineData("Tables/Corrections/CorrectionRun.cs")]
     [InlineData("Groups/Autopilot/AutopilotDriver.cs")]
     [InlineData("Groups/Autopilot/DowningRule.cs")]
     [InlineData("Groups/Bootstrap/FoundingCheck.cs")]

@@ -32,7 +32,7 @@ public sealed class ForeignResponseSpecs : HttpFixture
     private static readonly string[] OfMachines =
     [
         "clock", "clock --reset", "failures", "failures --dismiss", "activate 2", "tables", "tables --drop-index a:B",
-        "export --output FILE",
+        "export --output FILE", "correct FIX --reason test",
     ];
 
     private static IEnumerable<string> All => Looks.Concat(Reads).Concat(Writes).Append("hash");
@@ -154,8 +154,10 @@ public sealed class ForeignResponseSpecs : HttpFixture
     private static async Task<CliRun> Run(string command, string address, string timeout)
     {
         using var folder = TempFolder.Create("foreign");
-        var words = command.Split(' ').Select(
-            word => word == "FILE" ? Path.Combine(folder, "backup.raft") : word.Replace('·', ' '));
+        var fix = Path.Combine(folder, "fix.jsonl");
+        await File.WriteAllTextAsync(fix, """{"rows":[{"table":"a","key":1,"before":1,"after":2}]}""");
+        var words = command.Split(' ').Select(word =>
+            word == "FILE" ? Path.Combine(folder, "backup.raft") : word == "FIX" ? fix : word.Replace('·', ' '));
         return await CliRun.Run([.. words, "--nodes", address, "--timeout", timeout]).WaitAsync(Wait.Limit);
     }
 }

@@ -16,7 +16,7 @@ internal static partial class MutantList
         .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
         .. OverloadMutants.All,
         .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All,
-        .. RolloutMutants.All, .. MigrationMutants.All, .. CatalogMutants.All,
+        .. RolloutMutants.All, .. MigrationMutants.All, .. CatalogMutants.All, .. CorrectionMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

@@ -1,0 +1,80 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+
+namespace Raft.AspNetCore;
+
+/// <summary>Marks the routes of an application that has called <c>AllowCorrections</c>.</summary>
+internal sealed record CorrectionPolicy(string Name);
+
+/// <summary>Passes corrections of rows to the leader, so this host needs no replica.</summary>
+internal sealed class CorrectionsApi(OperatorAccess access)
+{
+    public const string Route = "/v1/corrections";
+
+    public async Task Serve(GroupSite site, HttpContext context)
+    {
+        if (await access.WhyNoCorrections(context) is { } denied)
+        {
+            await Problems.Forbidden(context, denied);
+            return;
+        }
+
+        if (await ContentsApi.Read(context) is not { } asked || !await TablesApi.HasTables(site, context)
+            || await Read(context) is not { } request)
+            return;
+        var (user, shard) = (OperatorAccess.UserOf(context), site.Group.Link.Shard);
+        var answer = Misrouted(request, shard?.Index ?? 0, shard?.Count ?? 1);
+        if (answer is null)
+        {
+            var order = new CorrectionOrder(user, (shard?.Index ?? 0) + 1, request).Write();
+            try
+            {
+                if (await AdminRequestsApi.Order(site, context, order, asked) is not { } done)
+                    return;
+                answer = JsonSerializer.Deserialize(done.Result.Span, CorrectionAnswers.Default.CorrectionAnswer)!;
+            }
+            finally
+            {
+                if (request is { Mode: CorrectionMode.Apply, Lines: [{ Rows.Count: var rows }] })
+                {
+                    var outcome = answer?.Outcome.ToString() ?? "NotConfirmed";
+                    access.LogCorrection(user, rows, site.Group.Name, request.Reason, outcome);
+                }
+            }
+        }
+
+        await context.Response.WriteAsJsonAsync(answer, CorrectionAnswers.Default.CorrectionAnswer);
+    }
+
+    private static CorrectionAnswer? Misrouted(CorrectionRequest request, int shard, int shards) => (
+        from line in request.Lines.Index()
+        where line.Item.RoutingKey is not null
+        let routed = ShardedClient.ShardOf(line.Item.RoutingKey!, shards)
+        where routed != shard
+        select new CorrectionAnswer(
+            CorrectionOutcome.Invalid, $"its routing key belongs to shard {routed + 1}, and not to shard {shard + 1}",
+            line.Index + 1)).FirstOrDefault();
+
+    /// <summary>Returns null after an answer with the error.</summary>
+    private static async Task<CorrectionRequest?> Read(HttpContext context)
+    {
+        using var body = new MemoryStream();
+        var chunk = new byte[16 << 10];
+        while (body.Length <= CorrectionRequest.MaxBytes
+            && await context.Request.Body.ReadAsync(chunk, context.RequestAborted) is > 0 and var length)
+            body.Write(chunk, 0, length);
+        try
+        {
+            return body.Length <= CorrectionRequest.MaxBytes
+                ? CorrectionRequest.Read(body.GetBuffer().AsSpan(0, (int)body.Length))
+                : throw new FormatException($"it has more than {CorrectionRequest.MaxBytes} bytes");
+        }
+        catch (FormatException wrong)
+        {
+            await Problems.BadRequest(context, $"The body is no request for a correction: {wrong.Message}.");
+            return null;
+        }
+    }
+}

@@ -1,0 +1,175 @@
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>What the leader does with a <see cref="CorrectionRequest"/>.</summary>
+internal enum CorrectionMode
+{
+    /// <summary>Checks any number of lines against the catalog and the release, and reads no row.</summary>
+    Check,
+
+    /// <summary>Applies one line, and drops its changes.</summary>
+    DryRun,
+    Apply,
+}
+
+/// <summary>What has become of a line. Only <see cref="Applied"/> changes rows.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<CorrectionOutcome>))]
+internal enum CorrectionOutcome
+{
+    [JsonStringEnumMemberName("checked")]
+    Checked,
+
+    [JsonStringEnumMemberName("applied")]
+    Applied,
+
+    /// <summary>It has a receipt.</summary>
+    [JsonStringEnumMemberName("appliedEarlier")]
+    AppliedEarlier,
+
+    /// <summary>Its rows are as expected, and it changes no value.</summary>
+    [JsonStringEnumMemberName("noChange")]
+    NoChange,
+
+    /// <summary>Something else has given its rows the wanted values.</summary>
+    [JsonStringEnumMemberName("notNeeded")]
+    NotNeeded,
+
+    /// <summary>A row has other values than expected, or an index or a limit refuses the change.</summary>
+    [JsonStringEnumMemberName("conflict")]
+    Conflict,
+
+    /// <summary>It was not sent, because it builds on a line that was not applied.</summary>
+    [JsonStringEnumMemberName("skipped")]
+    Skipped,
+
+    /// <summary>It does not fit this shard, whatever its rows are.</summary>
+    [JsonStringEnumMemberName("invalid")]
+    Invalid,
+}
+
+/// <summary>A value of a unique index that a line frees or takes. Its JSON is shorter than its entry.</summary>
+/// <param name="Row">The place of the row in its line, from 0.</param>
+/// <param name="Hash">A hash of the shard, the index and the value.</param>
+/// <param name="IsTaken">Whether the row gets the value.</param>
+internal sealed record UniqueValue(
+    [property: JsonPropertyName("r")] int Row, [property: JsonPropertyName("h")] long Hash,
+    [property: JsonPropertyName("t")] bool IsTaken);
+
+/// <summary>The leader's reply.</summary>
+/// <param name="Outcome">The outcome.</param>
+/// <param name="Detail">What the user should know about it, or null.</param>
+/// <param name="Line">The number of the line that it is about: in the request, and later in the file.</param>
+/// <param name="Values">In a dry run: the unique values that change.</param>
+internal sealed record CorrectionAnswer(
+    CorrectionOutcome Outcome, string? Detail = null, int Line = 1, IReadOnlyList<UniqueValue>? Values = null);
+
+/// <summary>Reads and writes answers without reflection.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(CorrectionAnswer))]
+internal sealed partial class CorrectionAnswers : JsonSerializerContext;
+
+/// <summary>The body of the route for corrections.</summary>
+/// <param name="Mode">What to do.</param>
+/// <param name="Reason">Why the user corrects rows.</param>
+/// <param name="Lines">One line, or in a check several.</param>
+internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IReadOnlyList<Correction> Lines)
+{
+    public const int MaxBytes = (2 * Correction.MaxBytes) + (64 << 10), MaxLines = 256, MaxReasonLength = 200;
+
+    private static readonly string[] Modes = ["check", "dryRun", "apply"];
+
+    /// <summary>How many equal lines precede this one in its file. Each of them has its own receipt.</summary>
+    public int Occurrence { get; init; }
+
+    /// <summary>In a dry run: rows as the earlier lines would have left them. Only their <c>after</c> counts.</summary>
+    public Correction? Assumed { get; init; }
+
+    /// <summary>Why a text cannot be the reason, or null. It becomes a part of a line in the log.</summary>
+    public static string? ProblemOf(string reason) =>
+        string.IsNullOrWhiteSpace(reason) || reason.Length > MaxReasonLength || reason.Any(char.IsControl)
+            ? $"the reason must be one line of 1 to {MaxReasonLength} characters"
+            : null;
+
+    /// <exception cref="FormatException">The bytes are anything else.</exception>
+    public static CorrectionRequest Read(ReadOnlySpan<byte> json) => Correction.Parse(json, nesting: 2, body =>
+    {
+        Correction.CheckFields(body, "the request", "mode", "reason", "occurrence", "lines", "assumed");
+        var mode = Array.IndexOf(Modes, Correction.Text(body, "mode")) is >= 0 and var known
+            ? (CorrectionMode)known
+            : throw new FormatException($"\"mode\" must be one of {string.Join(", ", Modes)}");
+        var (reason, most) = (Correction.Text(body, "reason") ?? "", mode == CorrectionMode.Check ? MaxLines : 1);
+        if (ProblemOf(reason) is { } problem)
+            throw new FormatException(problem);
+        if (Correction.Field(body, "lines") is not { ValueKind: JsonValueKind.Array } lines
+            || lines.GetArrayLength() == 0 || lines.GetArrayLength() > most)
+            throw new FormatException($"\"lines\" must have one correction, or in a check up to {MaxLines}");
+        return new CorrectionRequest(mode, reason, [.. lines.EnumerateArray().Select(Correction.Read)])
+        {
+            Occurrence = Correction.Number(body, "occurrence") ?? 0,
+            Assumed = Correction.Field(body, "assumed") is not { } assumed ? null
+                : mode == CorrectionMode.DryRun ? Correction.Read(assumed)
+                : throw new FormatException("only a dry run can have \"assumed\""),
+        };
+    });
+
+    public ReadOnlyMemory<byte> Write() => StoredJson.Write(to =>
+    {
+        to.WriteStartObject();
+        to.WriteString("mode", Modes[(int)Mode]);
+        to.WriteString("reason", Reason);
+        if (Occurrence > 0)
+            to.WriteNumber("occurrence", Occurrence);
+        to.WriteStartArray("lines");
+        foreach (var line in Lines)
+            to.WriteRawValue(line.Write().Span, skipInputValidation: true);
+        to.WriteEndArray();
+        if (Assumed is not null)
+        {
+            to.WritePropertyName("assumed");
+            to.WriteRawValue(Assumed.Write().Span, skipInputValidation: true);
+        }
+
+        to.WriteEndObject();
+    });
+}
+
+/// <summary>A request on its way to the leader.</summary>
+/// <param name="User">Who has sent it.</param>
+/// <param name="Shard">The number of the shard that gets it. It is 1 for a group that is no shard.</param>
+/// <param name="Request">The request.</param>
+internal sealed record CorrectionOrder(string User, int Shard, CorrectionRequest Request)
+{
+    /// <exception cref="CommandFailedException">The bytes are anything else.</exception>
+    public static CorrectionOrder Read(ReadOnlyMemory<byte> body)
+    {
+        var from = new CompactReader(body);
+        var (user, shard, length, packed) = (from.Text(), (int)from.Number(), from.Number(), from.Blob());
+        var json = new byte[Math.Clamp(length, 0, CorrectionRequest.MaxBytes)];
+        try
+        {
+            return from.Complete && BrotliDecoder.TryDecompress(packed.Span, json, out _)
+                ? new(user, shard, CorrectionRequest.Read(json))
+                : throw new FormatException("it is damaged");
+        }
+        catch (FormatException wrong)
+        {
+            throw new CommandFailedException($"the leader cannot read the correction: {wrong.Message}");
+        }
+    }
+
+    /// <summary>
+    /// The command for the leader. It is compressed because a line has each row twice, and so could not take back a
+    /// command whose rows have half of <c>raft.max-command-size</c>.
+    /// </summary>
+    public ReadOnlyMemory<byte> Write()
+    {
+        var json = Request.Write().Span;
+        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(json.Length)];
+        BrotliEncoder.TryCompress(json, packed, out var length, quality: 2, window: 22);
+        var body = new CompactWriter().Text(User).Number(Shard).Number(json.Length).Blob(packed.AsSpan(0, length));
+        return TableMessages.Request(TableRequestKind.Correct, body.Written.Span);
+    }
+}

@@ -1,0 +1,169 @@
+using System.Text.Json;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Carries out a <see cref="CorrectionOrder"/> on the leader. It sets and removes rows as a handler does, so the result
+/// is an ordinary one. Values cannot tell whether a line has been applied, because a later line or command may change
+/// them back. So each line leaves a receipt.
+/// </summary>
+internal sealed class Corrector(
+    TableRelease release, TableTransaction tables, CorrectionOrder order, string? history, long clockMs)
+{
+    /// <summary>How long a line is recognised.</summary>
+    public const long ReceiptMs = 30 * TimeSpan.MillisecondsPerDay;
+
+    private readonly CorrectionCheck _check = new(release, tables.Binding, order.Shard, history);
+    private readonly CorrectionRequest _request = order.Request;
+
+    private bool IsDry => _request.Mode == CorrectionMode.DryRun;
+
+    /// <summary>What the log calls the result.</summary>
+    public string Name => _request.Mode == CorrectionMode.Apply
+        ? $"correction by {order.User}: {_request.Reason}"
+        : "a trial of corrections";
+
+    /// <summary>Returns the JSON of a <see cref="CorrectionAnswer"/>.</summary>
+    /// <exception cref="CommandFailedException">The line must wait, for example for room on the disks.</exception>
+    public ReadOnlyMemory<byte> Run()
+    {
+        using var scope = new TableScope(release.Handlers, tables, PendingWork.Empty, new(0, 0, clockMs));
+        var savepoint = tables.Rows.Changes.Copy();
+        var answer = Answer(savepoint);
+        if (IsDry || answer.Outcome is not (CorrectionOutcome.Applied or CorrectionOutcome.NoChange))
+            tables.RollBack(savepoint);
+        var reply = JsonSerializer.SerializeToUtf8Bytes(
+            answer with { Detail = answer.Detail is { } text ? EntryRules.Short(text) : null },
+            CorrectionAnswers.Default.CorrectionAnswer);
+        tables.CheckSize(reply.Length);
+        return reply;
+    }
+
+    private static bool AreEqual(JsonElement? one, JsonElement? other, bool isExact = false) =>
+        one is null || other is null ? one is null && other is null
+        : StoredJson.AreEqual(one.Value, other.Value, isExact);
+
+    private static string Describe(FoundRow conflict)
+    {
+        var (row, now) = (conflict.Row, conflict.Json);
+        if (row.Before is null || now is null)
+            return $"{row.Given} {(now is null ? "does not exist" : "exists already")}";
+        var values = CorrectionJson.Differences(now, row.Before, isExact: false).Take(3).Select(value =>
+            $"{value.Path} is {Correction.Quote(value.One ?? "missing")}, and not "
+            + Correction.Quote(value.Other ?? "missing"));
+        return $"{row.Given} has other values than \"before\": {string.Join("; ", values)}";
+    }
+
+    /// <summary>The values of a row in an index.</summary>
+    private static byte[] ValuesOf(JsonElement? row, Shape[] columns)
+    {
+        var to = new CompactWriter();
+        foreach (var column in row is null ? [] : columns)
+            to.Key(row!.Value.TryGetProperty(column.Name, out var value) ? value : default, column);
+        return to.Written.ToArray();
+    }
+
+    /// <summary>The unique indexes in which a row moves.</summary>
+    private static IEnumerable<(TableIndex Index, Shape[] Columns)> MovesOf(CheckedRow row) =>
+        row.Table.Indexes.Where(one => one.Index.IsUnique
+            && !ValuesOf(row.Before, one.Columns).AsSpan().SequenceEqual(ValuesOf(row.After, one.Columns)));
+
+    private CorrectionAnswer Answer(RowChanges savepoint)
+    {
+        List<CheckedRow> rows = [];
+        foreach (var (at, line) in _request.Lines.Index())
+        {
+            try
+            {
+                rows = _check.Of(line);
+            }
+            catch (FormatException wrong)
+            {
+                return new(CorrectionOutcome.Invalid, wrong.Message, at + 1);
+            }
+        }
+
+        if (_request.Mode == CorrectionMode.Check)
+            return new(CorrectionOutcome.Checked);
+        try
+        {
+            return Apply(rows, savepoint) with { Values = IsDry ? UniqueValuesOf(rows) : null };
+        }
+        catch (Exception refused) when (refused
+            is not (OutOfMemoryException or CommandFailedException { IsTemporary: true, TooOld: null }))
+        {
+            // A user's converter can throw anything, and no line may stop the leader.
+            tables.Rows.ThrowIfDiskFailed();
+            var why = refused is CommandFailedException ? refused.Message : $"{refused.GetType()}: {refused.Message}";
+            var fits = tables.Rows.Changes.Bytes <= tables.MaxResultBytes;
+            return new(CorrectionOutcome.Conflict, why, Values: IsDry && fits ? UniqueValuesOf(rows) : null);
+        }
+    }
+
+    private CorrectionAnswer Apply(List<CheckedRow> rows, RowChanges savepoint)
+    {
+        foreach (var row in _request.Assumed?.Rows ?? [])
+            Assume(row);
+        var found = rows.ConvertAll(Find);
+        var conflict = found.Find(one => !AreEqual(one.Json, one.Row.Before));
+        var changed = found.FindAll(one => !AreEqual(one.Row.Before, one.Row.After, isExact: true));
+        var receipt = Receipts.OfCorrection(
+            tables, CorrectionJson.IdOf(_request.Lines[0], order.Shard), _request.Occurrence, clockMs, ReceiptMs);
+        if (receipt.Exists())
+            return new(CorrectionOutcome.AppliedEarlier, conflict is not null || changed.Count == 0 ? null
+                : "it was applied earlier, and its rows have the old values again. To repeat it, change its \"note\"");
+
+        // A row that is missing may also have another key or shard, so it proves no deletion.
+        if (conflict is not null)
+            return found.All(one => AreEqual(one.Json, one.Row.After)) && found.Any(one => one.Old is not null)
+                ? new(CorrectionOutcome.NotNeeded)
+                : new(CorrectionOutcome.Conflict, Describe(conflict));
+
+        // Rows may swap the values of a unique index, so all of them free theirs first.
+        foreach (var (row, old, _) in changed.Where(one => one.Old is not null))
+            new IndexEntries(tables, row.Table with { Indexes = [.. MovesOf(row)] }, row.Name)
+                .Replace(TableRow.Of(old!), null);
+        foreach (var (row, _, _) in changed)
+        {
+            if (row.Value is null)
+                row.Access.Remove(row.Key);
+            else
+                row.Access.Set(row.Key, row.Value);
+        }
+
+        receipt.Keep(default);
+        tables.CheckSize(more: 1024);           // the name and the reply
+        TableGrowth.Check(tables, savepoint, PendingWork.Empty with { Touched = [] });
+        return new(changed.Count > 0 ? CorrectionOutcome.Applied : CorrectionOutcome.NoChange);
+    }
+
+    private FoundRow Find(CheckedRow row) => tables.Rows.Find(row.Name) is { } old
+        ? new(row, old, StoredJson.Parse(row.Table.Complete(TableRow.Of(old))))
+        : new(row, null, null);
+
+    /// <summary>Only some of the earlier lines are here, so their rows need not be unique among the others.</summary>
+    private void Assume(CorrectedRow row)
+    {
+        var (table, name) = _check.PlaceOf(row);
+        TableRow? next = row.After is { } after
+            ? new(tables.Catalog.Revision, CorrectionCheck.BytesOf(row.Key), CorrectionCheck.Complete(after, table))
+            : null;
+        var indexes = table.Indexes.Select(one => (one.Index with { IsUnique = false }, one.Columns));
+        tables.Replace(table with { Indexes = [.. indexes] }, name, tables.Rows.Find(name), next);
+    }
+
+    private List<UniqueValue> UniqueValuesOf(List<CheckedRow> rows) =>
+    [
+        .. from row in rows.Index()
+           from move in MovesOf(row.Item)
+           from isTaken in (bool[])[false, true]
+           let json = isTaken ? row.Item.After : row.Item.Before
+           where json is not null
+           let value = new CompactWriter().Number(order.Shard).Number(move.Index.Id).Raw(ValuesOf(json, move.Columns))
+           select new UniqueValue(row.Index, (long)CorrectionJson.HashOf(value), isTaken),
+    ];
+
+    /// <summary>A row of the line, with what is stored under its key.</summary>
+    private sealed record FoundRow(CheckedRow Row, Row? Old, JsonElement? Json);
+}
