@@ -8,7 +8,8 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// Lets System.Text.Json read the collections, such as those in a request's body: add it to the converters of your
 /// options. A list or a set is an array, and a map is an object. A map whose keys are records or tuples is an array of
-/// objects with a key and a value. Stored data does not use this converter.
+/// objects with a key and a value. Stored data does not use this converter. With ASP.NET Core, prefer
+/// <c>AddRaftTypes</c>, which covers all stored types and lets OpenAPI describe the items.
 /// </summary>
 /// <remarks>
 /// The collections do not name it in an attribute. System.Text.Json would then stop treating them as collections in

@@ -22,24 +22,33 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
     json.SerializerOptions.RespectNullableAnnotations = true;
-    json.SerializerOptions.Converters.Add(new RaftCollectionConverter());
+    json.SerializerOptions.AddRaftTypes();
 });
+builder.Services.AddOpenApi();
 // A state machine outlives every scope, so it must not take a scoped service. By default only Development checks that.
 builder.Host.UseDefaultServiceProvider(services => services.ValidateScopes = services.ValidateOnBuild = true);
 
 var app = builder.Build();
 app.MapHealth("live", "ready", "leader");
 var inventory = app.Services.GetRequiredService<IRaftClient<Inventory>>();
-app.MapPost("/stock", (AddStock add) => inventory.TrySend(add).ToHttpResult(FreeItems));
-app.MapPost("/reservations", (Reserve reserve) => inventory.TrySend(reserve).ToHttpResult(FreeItems));
-app.MapPost("/shipments", (Ship ship) => inventory.TrySend(ship).ToHttpResult(FreeItems));
-app.MapGet("/stock/{sku}", (string sku) => inventory.TryRead(new StockOf(sku)).ToHttpResult(
-    product => Results.Ok(new { Value = product.Free, product.Reserved })));
-app.MapGet("/stock", (string? next) => inventory.TryRead(new ListProducts(next)).ToHttpResult(
-    page => Results.Ok(page.Select(item => new { Sku = item.Key, item.Value.Free, item.Value.Reserved }))));
-app.MapGet("/sold-out", (string? next) => inventory.TryRead(new ListSoldOut(next)).ToHttpResult());
+app.MapPost("/stock", (AddStock add) => inventory.TrySend(add).ToTypedResult(FreeItems.Of));
+app.MapPost("/reservations", (Reserve reserve) => inventory.TrySend(reserve).ToTypedResult(FreeItems.Of));
+app.MapPost("/shipments", (Ship ship) => inventory.TrySend(ship).ToTypedResult(FreeItems.Of));
+app.MapGet("/stock/{sku}", (string sku) => inventory.TryRead(new StockOf(sku)).ToTypedResult(
+    product => new StockLevel(product.Free, product.Reserved)));
+app.MapGet("/stock", (string? next) => inventory.TryRead(new ListProducts(next)).ToTypedResult(
+    page => page.Select(item => new ListedProduct(item.Key, item.Value.Free, item.Value.Reserved))));
+app.MapGet("/sold-out", (string? next) => inventory.TryRead(new ListSoldOut(next)).ToTypedResult());
 app.MapGet("/leader", (RaftGroup group) => new { Leader = group.Leadership.Leader?.Value });
 app.MapRaft("/raft").RequireAuthorization("operators").AllowCorrections("operators");
+if (app.Environment.IsDevelopment() || app.Environment.IsEnvironment("Laptop"))
+    app.MapOpenApi();       // at /openapi/v1.json
 app.RunOrExplain();
 
-static IResult FreeItems(long value) => Results.Ok(new { value });
+// The bodies of the responses.
+internal sealed record StockLevel(long Value, long Reserved);
+internal sealed record ListedProduct(string Sku, long Free, long Reserved);
+internal sealed record FreeItems(long Value)
+{
+    public static FreeItems Of(long value) => new(value);
+}

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Http.Metadata;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -32,6 +33,7 @@ public sealed class HttpResultSpecs
             var problem = Assert.IsType<ProblemHttpResult>(await Sent(outcome, 0).ToHttpResult(_ => Results.Empty));
             Assert.Equal((outcome, status), (outcome, problem.StatusCode));
             Assert.Contains("42", problem.ProblemDetails.Detail, StringComparison.Ordinal);
+            Assert.Contains($"{status} ProblemDetails", Described(() => Sent(outcome, 0).ToTypedResult()));
         }
     }
 
@@ -68,6 +70,25 @@ public sealed class HttpResultSpecs
 
         Assert.Equal(status, Assert.IsType<ProblemHttpResult>(result).StatusCode);
     }
+
+    [Fact]
+    public async Task A_typed_result_describes_the_statuses_that_its_body_allows()
+    {
+        Assert.Equal(["200 Int32"], Plain(() => Sent(Committed, 7).ToTypedResult()));
+        Assert.Equal(["200 String", "204 Void"], Plain(() => Sent(Committed, 7).ToTypedResult(id => $"{id}")));
+        Assert.Equal(["204 Void"], Plain(() => Sent(Committed, new RaftDone()).ToTypedResult()));
+        Assert.Equal(
+            ["200 Int32", "400 ProblemDetails", "404 Void", "503 ProblemDetails"],
+            Described(() => Read<int?>(Answered, 7).ToTypedResult()));
+        Assert.IsType<NoContent>((await Sent(Committed, new RaftDone()).ToTypedResult()).Result);
+        Assert.IsType<NotFound>((await Read(Answered, 7).ToTypedResult(_ => (string?)null)).Result);
+
+        static IEnumerable<string> Plain(Delegate route) => Described(route).Where(response => response[0] == '2');
+    }
+
+    private static IEnumerable<string> Described(Delegate route) =>
+        RequestDelegateFactory.InferMetadata(route.Method).EndpointMetadata.OfType<IProducesResponseTypeMetadata>()
+            .Select(response => $"{response.StatusCode} {response.Type?.Name}");
 
     private static Task<TypedAnswer<T>> Sent<T>(CommandAnswer outcome, T reply) =>
         Task.FromResult(new TypedAnswer<T>(outcome, reply));

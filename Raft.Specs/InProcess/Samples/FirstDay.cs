@@ -1,12 +1,13 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-// The code in api-examples.md, in the READMEs of the library and the TestKit, and the routes in retries.md.
+// The code in api-examples.md, in the READMEs of the library and the TestKit, in retries.md and in json.md.
 namespace Shop.FirstDay;
 
 [RaftType("book")] public sealed record Book([RaftOnce] string Order, int Seats) : IRaftCommand<int>;
@@ -48,6 +49,14 @@ public static class Routes
     {
         app.MapPost("/orders", (Book book) => office.TrySend(book).ToHttpResult());
         app.MapGet("/free", () => office.TryRead(new FreeSeats()).ToHttpResult(free => Results.Ok(new { free })));
+    }
+
+    public static void Describe(WebApplicationBuilder builder, IRaftClient<BoxOffice> office)
+    {
+        builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.AddRaftTypes());
+        var app = builder.Build();
+        app.MapPost("/orders", (Book book) => office.TrySend(book).ToTypedResult());
+        app.MapGet("/free", () => office.TryRead(new FreeSeats()).ToTypedResult(free => new { free }));
     }
 
     public static async Task<bool> Try(IRaftClient<BoxOffice> office, string order, int seats)

@@ -1,6 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Microsoft.AspNetCore.Http;
@@ -29,7 +30,7 @@ public static class RaftHttpResults
         return outcome switch
         {
             CommandAnswer.Committed when onReply is not null => onReply(reply!),
-            CommandAnswer.Committed => reply is null or RaftDone ? Results.NoContent() : Results.Ok(reply),
+            CommandAnswer.Committed => OfCommand(reply),
             CommandAnswer.Failed failed => Problem(Status409Conflict, failed.Reason),
             CommandAnswer.Refused refused => Problem(Status400BadRequest, refused.Reason),
             _ when RaftRequestException.MayApply(outcome) =>
@@ -55,9 +56,44 @@ public static class RaftHttpResults
             { HasInvalidPageToken: true } => Problem(Status400BadRequest, InvalidPageTokenException.Reason),
             { IsAnswered: false } => Problem(Status503ServiceUnavailable, $"{answer.Outcome}"),
             _ when onReply is not null => onReply(answer.Value!),
-            _ => answer.Value is null ? Results.NotFound() : Results.Ok(answer.Value),
+            _ => OfQuery(answer.Value),
         };
     }
+
+    /// <summary>Responds to a command like <c>ToHttpResult</c>, and describes the route to OpenAPI.</summary>
+    /// <param name="sending">The result of <c>TrySend</c>.</param>
+    public static Task<RaftCommandResult<TReply>> ToTypedResult<TReply>(this Task<TypedAnswer<TReply>> sending) =>
+        sending.ToTypedResult(reply => reply);
+
+    /// <summary>Responds to a command like <c>ToHttpResult</c>, and describes the route to OpenAPI.</summary>
+    /// <param name="sending">The result of <c>TrySend</c>.</param>
+    /// <param name="toBody">Creates the body from the reply, even if that is null. Null gives 204.</param>
+    public static async Task<RaftCommandResult<TBody>> ToTypedResult<TReply, TBody>(
+        this Task<TypedAnswer<TReply>> sending, Func<TReply, TBody> toBody)
+    {
+        ArgumentNullException.ThrowIfNull(toBody);
+        return new(await sending.ToHttpResult(reply => OfCommand(toBody(reply))).ConfigureAwait(false));
+    }
+
+    /// <summary>Responds to a query like <c>ToHttpResult</c>, and describes the route to OpenAPI.</summary>
+    /// <param name="reading">The result of <c>TryRead</c>.</param>
+    public static Task<RaftQueryResult<TReply>> ToTypedResult<TReply>(this Task<TypedReadAnswer<TReply>> reading) =>
+        reading.ToTypedResult(reply => reply);
+
+    /// <summary>Responds to a query like <c>ToHttpResult</c>, and describes the route to OpenAPI.</summary>
+    /// <param name="reading">The result of <c>TryRead</c>.</param>
+    /// <param name="toBody">Creates the body from the reply, even if that is null. Null gives 404.</param>
+    public static async Task<RaftQueryResult<TBody>> ToTypedResult<TReply, TBody>(
+        this Task<TypedReadAnswer<TReply>> reading, Func<TReply, TBody> toBody)
+    {
+        ArgumentNullException.ThrowIfNull(toBody);
+        return new(await reading.ToHttpResult(reply => OfQuery(toBody(reply))).ConfigureAwait(false));
+    }
+
+    private static IResult OfCommand<T>(T? body) =>
+        body is null or RaftDone ? Results.NoContent() : WholeReply.Of(body);
+
+    private static IResult OfQuery<T>(T? body) => body is null ? Results.NotFound() : WholeReply.Of(body);
 
     private static IResult Problem(int status, string reason) => Results.Problem(reason, statusCode: status);
 }

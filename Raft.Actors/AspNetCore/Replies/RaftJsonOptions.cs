@@ -1,0 +1,35 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Raft.AspNetCore;
+
+namespace Microsoft.AspNetCore.Http;
+
+/// <summary>Prepares an application's JSON options for the types of commands, queries and replies.</summary>
+public static class RaftJsonOptions
+{
+    /// <summary>
+    /// Lets the options read and write all types that a state machine can store: the library's collections, tuples and
+    /// other public fields, subclasses by their <c>[RaftType]</c>, <c>BigInteger</c> and NaN. A <c>DateTime</c> with an
+    /// offset is read as UTC. Call it after you have added your own converters and contexts, which then take
+    /// precedence. The stored format does not depend on these options.
+    /// </summary>
+    /// <returns>The same options.</returns>
+    /// <exception cref="InvalidOperationException">The options have been used, so they cannot change.</exception>
+    public static JsonSerializerOptions AddRaftTypes(this JsonSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        if (options.TypeInfoResolverChain is [StoredTypeResolver])
+            return options;
+        options.IncludeFields = true;
+        options.NumberHandling |= JsonNumberHandling.AllowNamedFloatingPointLiterals;
+        options.AllowOutOfOrderMetadataProperties = true;       // JSON has no order, so $type can be anywhere
+        options.Converters.Add(new UtcTimeConverter());
+        options.Converters.Add(new BigIntegerConverter());
+
+        // A generated context knows neither the subclasses nor the pairs of a map, so those need reflection.
+        options.TypeInfoResolver = new StoredTypeResolver(
+            JsonTypeInfoResolver.Combine([.. options.TypeInfoResolverChain, new DefaultJsonTypeInfoResolver()]));
+        return options;
+    }
+}

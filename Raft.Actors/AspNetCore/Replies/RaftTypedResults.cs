@@ -1,0 +1,71 @@
+using System.Reflection;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Mvc;
+using Raft.Actors.Machines;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Microsoft.AspNetCore.Http;
+
+/// <summary>The response to a command. A route that returns it describes its body and statuses to OpenAPI.</summary>
+/// <typeparam name="TBody">The body of a successful response.</typeparam>
+public sealed class RaftCommandResult<TBody> : IResult, INestedHttpResult, IEndpointMetadataProvider
+{
+    internal RaftCommandResult(IResult result) => Result = result;
+
+    /// <summary>The response itself.</summary>
+    public IResult Result { get; }
+
+    /// <inheritdoc/>
+    public Task ExecuteAsync(HttpContext httpContext) => Result.ExecuteAsync(httpContext);
+
+    static void IEndpointMetadataProvider.PopulateMetadata(MethodInfo method, EndpointBuilder builder)
+    {
+        if (typeof(TBody) != typeof(RaftDone))
+            builder.DescribeReply<TBody>("The command is applied.");
+        if (typeof(TBody) == typeof(RaftDone) || default(TBody) is null)
+            builder.DescribeEmpty(Status204NoContent, "The command is applied, and has no reply.");
+        builder.DescribeProblem(Status400BadRequest, "The command is invalid.");
+        builder.DescribeProblem(Status409Conflict, "The command is rejected, and has changed nothing.");
+        builder.DescribeProblem(Status503ServiceUnavailable, "This try was not applied. Repeat it with the same id.");
+        builder.DescribeProblem(Status504GatewayTimeout, "The command may be applied. Repeat it with the same id.");
+    }
+}
+
+/// <summary>The response to a query. A route that returns it describes its body and statuses to OpenAPI.</summary>
+/// <typeparam name="TBody">The body of a successful response.</typeparam>
+public sealed class RaftQueryResult<TBody> : IResult, INestedHttpResult, IEndpointMetadataProvider
+{
+    internal RaftQueryResult(IResult result) => Result = result;
+
+    /// <summary>The response itself.</summary>
+    public IResult Result { get; }
+
+    /// <inheritdoc/>
+    public Task ExecuteAsync(HttpContext httpContext) => Result.ExecuteAsync(httpContext);
+
+    static void IEndpointMetadataProvider.PopulateMetadata(MethodInfo method, EndpointBuilder builder)
+    {
+        builder.DescribeReply<TBody>("The reply.");
+        builder.DescribeProblem(Status400BadRequest, "The page token is invalid.");
+        if (default(TBody) is null)
+            builder.DescribeEmpty(Status404NotFound, "The query has found nothing.");
+        builder.DescribeProblem(Status503ServiceUnavailable, "The query was not answered. Repeat it.");
+    }
+}
+
+/// <summary>The metadata of responses. A type argument does not show whether a reference is nullable.</summary>
+internal static class DescribedResponses
+{
+    public static void DescribeReply<TBody>(this EndpointBuilder route, string meaning) => route.Describe(
+        Status200OK, Nullable.GetUnderlyingType(typeof(TBody)) ?? typeof(TBody), ["application/json"], meaning);
+
+    public static void DescribeEmpty(this EndpointBuilder route, int status, string meaning) =>
+        route.Describe(status, typeof(void), [], meaning);
+
+    public static void DescribeProblem(this EndpointBuilder route, int status, string meaning) =>
+        route.Describe(status, typeof(ProblemDetails), ["application/problem+json"], meaning);
+
+    private static void Describe(this EndpointBuilder route, int status, Type body, string[] types, string meaning) =>
+        route.Metadata.Add(new ProducesResponseTypeMetadata(status, body, types) { Description = meaning });
+}
