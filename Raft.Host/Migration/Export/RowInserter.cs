@@ -23,6 +23,7 @@ internal sealed class RowInserter : IDisposable
     private readonly Field _key, _row;
     private readonly sqlite3_stmt _insert;
     private readonly HashSet<string> _planned = [];
+    private readonly PlainJson _plain = new();
 
     public RowInserter(
         ExportDatabase database, ExportedTable target, TableCatalog catalog, StoredTable table, int shard)
@@ -33,8 +34,8 @@ internal sealed class RowInserter : IDisposable
         if (target.Width == 0)
             Array.ForEach([KeyJson, RowJson], target.Reserve);
         _shardColumn = target.Column(shard, "shard", "_shard", Text with { Type = nameof(Int32) });
-        _key = Plan(key, "key", "_key");
-        _row = Plan(row, "row", row.Kind == ShapeKind.Record ? "" : "Value");
+        _key = Plan(new(key, null, null), "key", "_key");
+        _row = Plan(new(row, null, null), "row", row.Kind == ShapeKind.Record ? "" : "Value");
         _keyJson = target.Column(shard, "key", KeyJson, Text with { Type = "JSON" }, isReserved: true);
         _rowJson = target.Column(shard, "row", RowJson, Text with { Type = "JSON" }, isReserved: true);
         target.Indexes[$"{table.Name} by key"] = [.. _key.Columns];
@@ -60,22 +61,29 @@ internal sealed class RowInserter : IDisposable
     public void Dispose() => _insert.Dispose();
 
     /// <summary>A record gets a column for each of its values, such as <c>Address_City</c>.</summary>
-    private Field Plan(Shape shape, string path, string column)
+    private Field Plan(ShapePlace place, string path, string column, Shape? declared = null)
     {
+        // The place of a recursive record is that of its ancestor. It stays JSON in one column.
+        var shape = declared ?? place.Stored;
         if (shape.Kind is not (ShapeKind.Record or ShapeKind.Subclass))
         {
             var fits = _planned.Contains(path) || (_planned.Count < ExportedTable.MaxColumns && _planned.Add(path));
             _target.IsTooWide |= !fits;
-            return new(shape.Name, fits ? _target.Column(_shard, path, column, shape) : null, [], []);
+            return new(shape.Name, fits ? _target.Column(_shard, path, column, shape) : null, [], [])
+            {
+                Rewritten = PlainJson.Changes(shape) ? place : null,
+            };
         }
 
         var subclasses = shape.Parts.Where(part => part.IsChoice).ToList();
         var type = subclasses.Count == 0
             ? null
-            : Plan(Text with { Name = shape.Type }, PathOf(shape.Type), $"{column}_type");
-        var properties = shape.Parts.Where(part => !part.IsChoice)
-            .Select(part => Plan(part, PathOf(part.Name), column.Length == 0 ? part.Name : $"{column}_{part.Name}"));
-        return new(shape.Name, null, [.. properties], [.. subclasses.Select(one => Plan(one, path, column))], type);
+            : Plan(new(Text with { Name = shape.Type }, null, null), PathOf(shape.Type), $"{column}_type");
+        var properties = place.Properties.Select(part => Plan(
+            place.Enter(part), PathOf(part.Name), column.Length == 0 ? part.Name : $"{column}_{part.Name}", part));
+        return new(
+            shape.Name, null, [.. properties], [.. subclasses.Select(one => Plan(place.Enter(one), path, column))],
+            type);
 
         // A JSON pointer, so that no two places have the same path.
         string PathOf(string name) =>
@@ -102,9 +110,11 @@ internal sealed class RowInserter : IDisposable
         reader.Skip();
         if (field.Column is not { } column)
             return;
-        column.IsRounded |= column.Form == SqlForm.Numeric && SqlValues.IsRounded(reader.ValueSpan);
+        var stored = json[start..(int)reader.BytesConsumed];
+        column.IsRounded |= SqlValues.IsRounded(column.Form, ref reader);
         _database.Check(reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray
-            ? raw.sqlite3_bind_text(_insert, column.Number, json[start..(int)reader.BytesConsumed])
+            ? raw.sqlite3_bind_text(
+                _insert, column.Number, field.Rewritten is { } place ? _plain.Of(stored, place) : stored)
             : SqlValues.Bind(_insert, column.Number, column.Form, ref reader));
     }
 
@@ -140,6 +150,9 @@ internal sealed class RowInserter : IDisposable
         string Name, ExportedColumn? Column, Field[] Properties, Field[] Subclasses, Field? Discriminator = null)
     {
         public byte[] Utf8 { get; } = Encoding.UTF8.GetBytes(Name);
+
+        /// <summary>Its place, if its column gets <see cref="PlainJson"/>.</summary>
+        public ShapePlace? Rewritten { get; init; }
 
         public bool IsRecord => Properties.Length + Subclasses.Length > 0;
 

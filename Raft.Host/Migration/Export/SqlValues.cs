@@ -66,8 +66,7 @@ internal static class SqlValues
         {
             SqlForm.UtcTime => BindTime(to, at, json.GetDateTimeOffset().UtcDateTime),
             SqlForm.WallTime => BindTime(to, at, json.TryGetDateTime(out var time) ? time : Local(json.GetString()!)),
-            SqlForm.Seconds => raw.sqlite3_bind_double(
-                to, at, TimeSpan.ParseExact(json.GetString()!, "c", CultureInfo.InvariantCulture).TotalSeconds),
+            SqlForm.Seconds => raw.sqlite3_bind_double(to, at, Duration(ref json).TotalSeconds),
             SqlForm.Bytes => raw.sqlite3_bind_blob(to, at, json.GetBytesFromBase64()),
             SqlForm.Real when double.TryParse(
                 json.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var named) =>
@@ -76,8 +75,20 @@ internal static class SqlValues
         },
     };
 
+    /// <summary>Whether the column cannot keep the reader's present token exactly.</summary>
+    public static bool IsRounded(SqlForm form, ref Utf8JsonReader json) => form switch
+    {
+        SqlForm.Numeric => IsRounded(json.ValueSpan),
+        SqlForm.Seconds when json.TokenType == JsonTokenType.String => Duration(ref json) is var time
+            && (Int128)Math.Round(time.TotalSeconds * TimeSpan.TicksPerSecond) != time.Ticks,
+        _ => false,
+    };
+
+    private static TimeSpan Duration(ref Utf8JsonReader json) =>
+        TimeSpan.ParseExact(json.GetString()!, "c", CultureInfo.InvariantCulture);
+
     /// <summary>Whether a number is no 64-bit integer, and has more than the 15 digits that a double keeps.</summary>
-    public static bool IsRounded(ReadOnlySpan<byte> number) =>
+    private static bool IsRounded(ReadOnlySpan<byte> number) =>
         number.Trim("-0."u8) is var digits && (digits.Length - digits.Count((byte)'.') > 15 || number.Length > 308)
         && !long.TryParse(number, CultureInfo.InvariantCulture, out _);
 

@@ -1,27 +1,14 @@
-using System.Globalization;
 using System.Numerics;
 using System.Text.Json.Serialization;
-using Microsoft.Data.Sqlite;
 using Raft.Actors.Client;
-using Raft.Actors.Driver;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
-using Raft.Specs.Pure.Tables;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.Host.Migration;
 
 /// <summary><c>raft export</c> on the backups of tables that have no node.</summary>
-public sealed class ExportSpecs : TableBench, IDisposable
+public sealed class ExportSpecs : ExportBench
 {
-    private readonly TempFolder _folder = TempFolder.InMemory();
-
-    private string Source => Path.Combine(_folder, "shop.raft");
-
-    private string Output => Path.Combine(_folder, "out.db");
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     public async Task Numbers_and_times_sort_in_SQL_as_in_the_application()
     {
@@ -187,7 +174,7 @@ public sealed class ExportSpecs : TableBench, IDisposable
             bytes[at] ^= (byte)(1 << random.Next(8));
             await File.WriteAllBytesAsync(Source, random.Next(5) == 0 ? whole[..at] : bytes);
             await Run(2);
-            Assert.Equal([Source], Directory.GetFiles(_folder));
+            Assert.Equal([Source], Directory.GetFiles(Folder));
         }
     }
 
@@ -200,43 +187,7 @@ public sealed class ExportSpecs : TableBench, IDisposable
         File.Copy(Path.Combine(Repository.Root, "Raft.Specs", "Released", backup), Source);
 
         Assert.Contains("only tables can be exported", (await Run(2)).Error);
-        Assert.Equal([Source], Directory.GetFiles(_folder));
-    }
-
-    private Backup Taken(string group)
-    {
-        var (image, node) = (new MemoryStream(), new NodeId("a"));
-        Applier.WriteFirstHead(image, Index);
-        image.Write(Image());
-        var members = ClusterConfiguration.Of([new Member(node, "a:1")]).At(new(FeatureLevel.Tables, 0));
-        var header = new SnapshotHeader(Index, 1, 0, members, image.Length, Crc32C.Of(image.ToArray()));
-        return new(new LedgerSnapshot(new("shop", node, 1, members), 1, null, header, [], default), image, group);
-    }
-
-    private async Task<CliRun> Export()
-    {
-        await Taken("shop").SaveTo(Source);
-        return await Run(0);
-    }
-
-    private async Task<CliRun> Run(int code, params string[] more)
-    {
-        var run = await CliRun.Run(["export", Source, "--output", Output, .. more]);
-        Assert.True(run.Code == code, $"{run}");
-        return run;
-    }
-
-    private List<string> Sql(string query)
-    {
-        using var file = new SqliteConnection($"Data Source={Output};Mode=ReadOnly;Pooling=False");
-        file.Open();
-        using var select = new SqliteCommand(query, file);
-        using var rows = select.ExecuteReader();
-        List<string> lines = [];
-        while (rows.Read())
-            lines.Add(string.Join('|', Enumerable.Range(0, rows.FieldCount)
-                .Select(at => rows.IsDBNull(at) ? "NULL" : Convert.ToString(rows[at], CultureInfo.InvariantCulture))));
-        return lines;
+        Assert.Equal([Source], Directory.GetFiles(Folder));
     }
 
     private sealed record Measures(

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel.DataAnnotations.Schema;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
@@ -8,6 +6,7 @@ using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Specs.Processes.Shipped;
 using Raft.Specs.Tools.Fixtures;
+using Reporting;
 
 namespace Raft.Specs.InProcess.Host.Migration;
 
@@ -82,17 +81,6 @@ public sealed class ExportUnderLoadSpecs
         Assert.Equal(held.Count(one => one.Order.Net > 9.5m), rows.Count(row => row.Net > 9.5m));
         Assert.Equal(held.Count(one => one.Order.Placed <= time), rows.Count(row => row.Placed <= time));
         Assert.Equal(new(id, held[0].Order.Customer, held[0].Order.Net, time), rows.Single(row => row.Id == id));
-    }
-
-    [Table("orders")]
-    public sealed record OrderRow([property: Column("_key")] Guid Id, string Customer, decimal Net, DateTime Placed);
-
-    public sealed class Reports(string file) : DbContext
-    {
-        public DbSet<OrderRow> Orders => Set<OrderRow>();
-
-        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
-            optionsBuilder.UseSqlite($"Data Source={file};Mode=ReadOnly");
     }
 
     private sealed record Order([RaftIndex] string Customer, decimal Net, [RaftIndex] DateTimeOffset Placed);
