@@ -25,7 +25,7 @@ internal sealed class JournalMember
     private const int LeastCommandBytes = 64 << 10, MostCommandBytes = 512 << 10;
 
     /// <summary>The tested size. Earlier versions had no such limit, so a larger journal only gets a warning.</summary>
-    private const long SupportedBytes = 2L << 30;
+    public const long SupportedBytes = 2L << 30;
 
     private static readonly Config Defaults = RaftPersistence.DefaultConfig();
 

@@ -46,7 +46,7 @@ internal sealed partial class NodeDriver
         JournalPlace journal = default)
     {
         _mark.Place = journal with { Consent = Settings.AcceptsLostEntries ? null : journal.Consent };
-        _mark.AwaitsBound = !Settings.VotesByMark || journal.Consent is not null || Abilities.WritesResults;
+        _mark.AwaitsBound = !Settings.VotesByMark || journal.Consent is not null || !Abilities.MayVoteByMark;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());

@@ -35,6 +35,12 @@ internal sealed record MachineAbilities
     /// <inheritdoc cref="IRehearsal.WritesResults"/>
     public bool WritesResults => Rehearsal is { WritesResults: true };
 
+    /// <summary>Whether <c>raft.vote-by-mark</c> applies to it.</summary>
+    public bool MayVoteByMark => !WritesResults;
+
+    /// <summary>What <c>raft.on-divergence = auto</c> means for it.</summary>
+    public bool StopsIfOutvoted => IsBuiltIn;
+
     /// <summary>
     /// Replaces <see cref="IStateMachine.QueryInBackground"/>, or null. Its function takes the view only when it runs,
     /// and also returns the position of the last command in that view.

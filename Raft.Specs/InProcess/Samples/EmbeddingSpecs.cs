@@ -65,6 +65,15 @@ public sealed class EmbeddingSpecs : IDisposable
     }
 
     [Fact]
+    public async Task The_node_in_the_first_code_of_the_project_is_an_actor_that_answers()
+    {
+        var lines = Document("../README.md").Split("```csharp\n")[1].Split("\n```")[0].Split('\n');
+
+        Assert.All(lines, line => Assert.Contains(line, Text("FirstScreen.cs"), StringComparison.Ordinal));
+        Assert.Equal(4, await FirstScreen.Run(Theirs("own") + $"raft {{ {Node("a")} }}"));
+    }
+
+    [Fact]
     public async Task The_containers_in_the_document_are_compiled_here_and_work()
     {
         Assert.Contains(

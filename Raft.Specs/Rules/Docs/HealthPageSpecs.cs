@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
 using Raft.Actors.Protocol;
-using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Rules.Docs;
 
@@ -12,7 +10,6 @@ public sealed class HealthPageSpecs
 {
     private const string Health = "Raft.Actors/docs/health.md", Troubleshooting = "Raft.Host/docs/troubleshooting.md";
     private const string OfShards = "Raft.Actors/docs/shard-health.md";
-    private const string Command = "RAFT_DOCS=write ./raft test HealthPageSpecs";
     private const Blockers Leaderless = Blockers.NoLeader | Blockers.NoLeaderForLong | Blockers.NotReplayed;
 
     private static readonly NodeId Self = new("node-1");
@@ -86,22 +83,22 @@ public sealed class HealthPageSpecs
             });
     }
 
-    /// <summary>The meaning and the cure of a code are written by hand, in a row of either table.</summary>
+    /// <summary>The meaning of a code is written by hand, in a row of either table.</summary>
     [Fact]
     public void Each_code_is_in_the_table_of_its_verdict_with_its_severity()
     {
         var written = Document.At(Troubleshooting).Text.Split('\n')
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
-            .Where(cells => cells is ["", _, "critical" or "warning", _, _, ""]).ToList();
+            .Where(cells => cells is ["", _, "critical" or "warning", _, ""]).ToList();
         Assert.Equal(
             Enum.GetValues<ProblemCode>().Select(code => $"`{code.Name()}`").Order(),
             written.Select(cells => cells[1]).Order());
 
         foreach (var table in from cells in written
                               let facts = With(ProblemCodes.Find(cells[1].Trim('`'))!.Value)
-                              group new[] { cells[1], facts.Problems[0].Severity, cells[3], cells[4] }
+                              group new[] { cells[1], facts.Problems[0].Severity, cells[3] }
                                   by HostHealth.Of(HealthProbe.Ready, facts).Status == HealthLevel.Unhealthy)
-            Expect(Troubleshooting, table.Key ? "unready" : "ready", ["code", "severity", "meaning", "cure"], table);
+            Expect(Troubleshooting, table.Key ? "unready" : "ready", ["code", "severity", "meaning"], table);
     }
 
     private static HealthFacts With(ProblemCode code) =>
@@ -112,18 +109,6 @@ public sealed class HealthPageSpecs
     private static string Verdict(HealthProbe probe, params HealthFacts[] nodes) =>
         $"`{HostHealth.Of(probe, nodes).Status}`";
 
-    private static void Expect(string page, string table, string[] headings, IEnumerable<string[]> rows)
-    {
-        var (file, mark) = (Path.Combine(Repository.Root, page), $"<!-- Generated ({table}): {Command} -->\n\n");
-        var text = File.ReadAllText(file);
-        var lines = rows.Prepend([.. headings.Select(_ => "---")]).Prepend(headings)
-            .Select(cells => $"| {string.Join(" | ", cells)} |\n");
-        var expected = Regex.Replace(text, $@"{Regex.Escape(mark)}(\|.*\n)*", _ => mark + string.Concat(lines));
-
-        Assert.Contains(mark, text, StringComparison.Ordinal);
-        if (Environment.GetEnvironmentVariable("RAFT_DOCS") == "write")
-            File.WriteAllText(file, expected);
-        else
-            Assert.True(text == expected, $"{page} is outdated. Update it: {Command}");
-    }
+    private static void Expect(string page, string table, string[] headings, IEnumerable<string[]> rows) =>
+        GeneratedTable.Expect<HealthPageSpecs>(page, table, headings, rows);
 }

@@ -29,7 +29,7 @@ public sealed partial class TutorialSpecs : IDisposable
 
         await Dotnet("new", "web");
         await Dotnet("add", "package", "RaftAkka.Actors");
-        await _folder.Write("Seats/Program.cs", blocks.Single(block => block.Kind == "csharp").Text);
+        await _folder.Write("Seats/Program.cs", blocks.Last(block => block.Kind == "csharp").Text);
 
         Assert.Contains("96 seats are free", await Dotnet(["run", .. run]), StringComparison.Ordinal);
         var second = await Dotnet(["run", "--no-build", .. run]);

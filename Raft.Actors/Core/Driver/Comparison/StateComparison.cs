@@ -59,7 +59,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
 
     private bool StopsIfOutvoted => node.Settings.OnDivergence switch
     {
-        DivergenceAction.Auto => node.Abilities.IsBuiltIn,
+        DivergenceAction.Auto => node.Abilities.StopsIfOutvoted,
         var action => action == DivergenceAction.Stop,
     };
 
