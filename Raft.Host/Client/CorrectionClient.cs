@@ -31,12 +31,21 @@ internal sealed class CorrectionClient(ClusterClient client, IReadOnlyList<Uri> 
                 return answer;
 
             // During a rollout, or in a set, another process may have what this one lacks.
-            failure = failure?.Problem.Outcome == "unknown" ? failure : answer;
-            var mayPass = answer.Status is >= HttpStatusCode.BadGateway and <= HttpStatusCode.GatewayTimeout;
+            failure = failure is null || WeightOf(answer) >= WeightOf(failure) ? answer : failure;
+            var mayPass = failure.Status is >= HttpStatusCode.BadGateway and <= HttpStatusCode.GatewayTimeout;
             if (tries >= roots.Count && (!mayPass || clock.Elapsed >= timeout))
                 return failure;
             if (tries % roots.Count == 0)
                 await Task.Delay(RetryDelay, cancel);
         }
     }
+
+    /// <summary>How much a failure says about the line. A process that is down or too old says little.</summary>
+    private static int WeightOf(HttpAnswer failure) => failure switch
+    {
+        { Problem.Outcome: "unknown" } => 3,
+        { IsUnanswered: true } => 0,
+        { IsForeign: true } or { Status: HttpStatusCode.NotFound } => 1,
+        _ => 2,
+    };
 }

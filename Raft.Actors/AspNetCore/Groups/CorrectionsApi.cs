@@ -37,11 +37,9 @@ internal sealed class CorrectionsApi(OperatorAccess access)
             }
             finally
             {
-                if (request is { Mode: CorrectionMode.Apply, Lines: [{ Rows.Count: var rows }] })
-                {
-                    var outcome = answer?.Outcome.ToString() ?? "NotConfirmed";
-                    access.LogCorrection(user, rows, site.Group.Name, request.Reason, outcome);
-                }
+                var outcome = answer?.Outcome.ToString() ?? "NotConfirmed";
+                if (request.Mode == CorrectionMode.Apply)
+                    access.LogCorrection(user, site.Group.Name, request.Reason, outcome);
             }
         }
 

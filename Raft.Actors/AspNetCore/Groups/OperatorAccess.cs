@@ -126,8 +126,8 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
 
     [LoggerMessage(
         LogLevel.Information,
-        "{User} has sent a correction of {Rows} rows to {Group}, with the outcome {Outcome} and the reason: {Reason}")]
-    public partial void LogCorrection(string user, int rows, string group, string reason, string outcome);
+        "{User} has sent a correction to {Group}, with the outcome {Outcome} and the reason: {Reason}")]
+    public partial void LogCorrection(string user, string group, string reason, string outcome);
 
     private static IAuthorizationPolicyProvider Policies(HttpContext context) =>
         context.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
