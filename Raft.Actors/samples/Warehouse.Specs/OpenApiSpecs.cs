@@ -11,33 +11,34 @@ public sealed class OpenApiSpecs
     {
         await using var service = new Service();
         using var http = service.CreateClient();
-        var document = (await http.GetFromJsonAsync<JsonNode>("/openapi/v1.json"))!;
+        var api = (await http.GetFromJsonAsync<JsonNode>("/openapi/v1.json"))!;
 
-        await Check("/stock", 200, http.PostAsJsonAsync("/stock", new AddStock("delivery-1", "tea", 5)));
-        await Check("/reservations", 200, http.PostAsJsonAsync("/reservations", new Reserve("order-1", "tea", 5)));
-        await Check("/reservations", 409, http.PostAsJsonAsync("/reservations", new Reserve("order-2", "tea", 1)));
-        await Check("/shipments", 200, http.PostAsJsonAsync("/shipments", new Ship("order-1")));
-        await Check("/stock/{sku}", 200, http.GetAsync("/stock/tea"));
-        await Check("/stock", 200, http.GetAsync("/stock"));
-        await Check("/stock", 400, http.GetAsync("/stock?next=wrong"));
-        await Check("/sold-out", 200, http.GetAsync("/sold-out"));
+        await Check(api, "/stock", 200, http.PostAsJsonAsync("/stock", new AddStock("delivery-1", "tea", 5)));
+        await Check(api, "/reservations", 200, http.PostAsJsonAsync("/reservations", new Reserve("order-1", "tea", 5)));
+        await Check(api, "/reservations", 409, http.PostAsJsonAsync("/reservations", new Reserve("order-2", "tea", 1)));
+        await Check(api, "/shipments", 200, http.PostAsJsonAsync("/shipments", new Ship("order-1")));
+        await Check(api, "/stock/{sku}", 200, http.GetAsync("/stock/tea"));
+        await Check(api, "/stock", 200, http.GetAsync("/stock"));
+        await Check(api, "/stock", 400, http.GetAsync("/stock?next=wrong"));
+        await Check(api, "/sold-out", 200, http.GetAsync("/sold-out"));
+    }
 
-        async Task Check(string route, int status, Task<HttpResponseMessage> request)
-        {
-            using var response = await request;
-            Assert.Equal(status, (int)response.StatusCode);
-            var operation = document["paths"]![route]![response.RequestMessage!.Method.Method.ToLowerInvariant()]!;
-            var type = response.Content.Headers.ContentType!.MediaType!;
-            var described = operation["responses"]![$"{status}"]?["content"]?[type]?["schema"];
-            Assert.True(described is not null, $"{route} does not describe the status {status} as {type}");
+    /// <summary>Checks that the document describes a response's status and its body.</summary>
+    internal static async Task Check(JsonNode document, string route, int status, Task<HttpResponseMessage> request)
+    {
+        using var response = await request;
+        Assert.Equal(status, (int)response.StatusCode);
+        var operation = document["paths"]![route]![response.RequestMessage!.Method.Method.ToLowerInvariant()]!;
+        var type = response.Content.Headers.ContentType!.MediaType!;
+        var described = operation["responses"]![$"{status}"]?["content"]?[type]?["schema"];
+        Assert.True(described is not null, $"{route} does not describe the status {status} as {type}");
 
-            // The schema's references lead into the document's components.
-            var root = described.DeepClone();
-            root["$defs"] = document["components"]!["schemas"]!.DeepClone();
-            var schema = JsonSchema.FromText(root.ToJsonString().Replace("#/components/schemas/", "#/$defs/"));
-            var body = await response.Content.ReadFromJsonAsync<JsonNode>();
-            Assert.True(schema.Evaluate(body).IsValid, $"{route} has returned {body}, which is no {described}");
-            Assert.False(schema.Evaluate(JsonValue.Create("anything")).IsValid, $"{route} allows any body");
-        }
+        // The schema's references lead into the document's components.
+        var root = described.DeepClone();
+        root["$defs"] = document["components"]!["schemas"]!.DeepClone();
+        var schema = JsonSchema.FromText(root.ToJsonString().Replace("#/components/schemas/", "#/$defs/"));
+        var body = JsonNode.Parse(await response.Content.ReadAsStringAsync());
+        Assert.True(schema.Evaluate(body).IsValid, $"{route} has returned {body}, which is no {described}");
+        Assert.False(schema.Evaluate(new JsonArray(new JsonArray())).IsValid, $"{route} allows any body");
     }
 }

@@ -24,7 +24,7 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.RespectNullableAnnotations = true;
     json.SerializerOptions.AddRaftTypes();
 });
-builder.Services.AddOpenApi();
+builder.Services.AddOpenApi(api => api.AddSchemaTransformer<ValueSchemas>());
 // A state machine outlives every scope, so it must not take a scoped service. By default only Development checks that.
 builder.Host.UseDefaultServiceProvider(services => services.ValidateScopes = services.ValidateOnBuild = true);
 

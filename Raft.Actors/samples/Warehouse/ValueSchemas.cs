@@ -1,0 +1,26 @@
+using System.Numerics;
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using Raft.Actors.Machines;
+
+namespace Warehouse;
+
+/// <summary>
+/// Corrects the OpenAPI document. ASP.NET Core gives no type to a value that has a converter, and calls a number that
+/// can be NaN an object.
+/// </summary>
+public sealed class ValueSchemas : IOpenApiSchemaTransformer
+{
+    public Task TransformAsync(
+        OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken cancellationToken)
+    {
+        var declared = context.JsonTypeInfo.Type;
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        var text = type == declared ? JsonSchemaType.String : JsonSchemaType.String | JsonSchemaType.Null;
+        if (type == typeof(DateTime) || type == typeof(BigInteger) || type == typeof(RaftBytes))
+            schema.Type = text;
+        else if (type == typeof(double) || type == typeof(float))
+            (schema.Type, schema.AnyOf) = (JsonSchemaType.Number | text, null);
+        return Task.CompletedTask;
+    }
+}
