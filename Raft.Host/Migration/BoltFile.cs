@@ -141,7 +141,8 @@ internal sealed class BoltFile
             throw Damaged("its end is missing");
         var meta = Read(at + HeadBytes, MetaBytes).AsSpan();
         if (ReadUInt32BigEndian(meta) == Magic)
-            throw new InvalidDataException("snapshots of etcd from big-endian machines are not supported");
+            throw new InvalidDataException(
+                "snapshots of etcd from big-endian machines are not supported. Copy the keys with etcdctl make-mirror");
         if (ReadUInt32LittleEndian(meta) != Magic || ReadUInt64LittleEndian(meta[56..]) != Fnv1A(meta[..56]))
             throw Damaged($"the checksum of the page at byte {at} is wrong");
         if (ReadUInt32LittleEndian(meta[4..]) is not Version and var version)
