@@ -7,7 +7,7 @@ using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Testing;
 
-// The code in api-examples.md, in the READMEs of the library and the TestKit, in retries.md and in json.md.
+// The code in api-examples.md, in the READMEs of the library and the TestKit, and the routes of other pages.
 namespace Shop.FirstDay;
 
 [RaftType("book")] public sealed record Book([RaftOnce] string Order, int Seats) : IRaftCommand<int>;
@@ -57,6 +57,11 @@ public static class Routes
         var app = builder.Build();
         app.MapPost("/orders", (Book book) => office.TrySend(book).ToTypedResult());
         app.MapGet("/free", () => office.TryRead(new FreeSeats()).ToTypedResult(free => new { free }));
+    }
+
+    public static void Correct(WebApplication app)
+    {
+        app.MapRaft("/raft").RequireAuthorization("operators").AllowCorrections("data-fixers");
     }
 
     public static async Task<bool> Try(IRaftClient<BoxOffice> office, string order, int seats)

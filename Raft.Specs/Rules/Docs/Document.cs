@@ -23,7 +23,7 @@ internal sealed partial class Document
 {
     private static readonly string[] Commanding = ["sh", "console"];
     private static readonly string[] Telling =
-        ["csharp", "hocon", "json", "jsonl", "text", "yaml", "promql", "dockerfile", "mermaid", "diff"];
+        ["csharp", "hocon", "json", "jsonl", "text", "yaml", "promql", "dockerfile", "mermaid", "diff", "sql"];
 
     private readonly string[] _lines;
 
