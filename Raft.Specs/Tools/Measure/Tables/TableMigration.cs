@@ -1,16 +1,20 @@
 using System.Diagnostics;
+using Raft.Specs.Tools.Fixtures;
 using static Raft.Specs.Tools.Measure.MeasureVerb;
 
 namespace Raft.Specs.Tools.Measure;
 
 /// <summary>
 /// <c>./raft measure migration</c>: three nodes with 1 GiB of memory each migrate a table with two indexes, while 64
-/// callers write random keys. It runs at a tenth of its size, and at all of it.
+/// callers replace random rows, so that the table does not grow. It runs at a tenth of its size, and at all of it.
 /// </summary>
 internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
 {
     private const long Memory = 1L << 30, Step = 20_000;
     private const int Writers = 64;
+
+    /// <summary>A rate counts only if it includes a snapshot of each node.</summary>
+    private const long OneSnapshot = 50_000;
 
     private readonly TableProcesses _nodes = new(3, Memory);
     private long _items;
@@ -40,8 +44,8 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
 
     private async Task<bool> Measure()
     {
-        var usual = await WarmRate();
-        say($"  the old release: {usual:N0} writes/s");
+        var usual = await Warm();
+        say($"  the old release: {usual}");
         _nodes.Migrates = true;
         foreach (var node in (int[])[0, 1, 2])
         {
@@ -50,27 +54,51 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
             await _nodes.Responds(node, "has");
         }
 
-        say($"  the new release before its activation: {await WarmRate() / usual:F2} times that");
-        var (term, clock, runs) = ((await _nodes.Facts())[0].Term, Stopwatch.StartNew(), new List<TimedCalls>());
-        say($"  at the activation, with the rows of those writes: {MiB((await _nodes.Facts())[0].StateBytes)}");
+        var converting = await Warm();
+        say($"  the new release before its activation: {converting.Beside(usual)}");
+        var term = (await _nodes.Facts())[0].Term;
         await _nodes.Operate("activate", "2");
-        while (await _nodes.Get<int>(0, "version") < 2)
-            runs.Add(await Put(seconds: 2));
+        var (clock, copying) = (Stopwatch.StartNew(), default(Phase));
+        do
+            copying += await Replace(seconds: 1);
+        while (await _nodes.Get<int>(0, "version") < 2);
 
-        var (failed, elections) = (runs.Sum(run => run.Failed), (await _nodes.Facts())[0].Term - term);
-        var (rate, memory) = (runs.Sum(run => run.Done) / runs.Sum(run => run.Seconds),
-            _nodes.Running.Values.Max(node => node.Memory.Peak));
-        say($"  during the copy: {rate / usual:F2} times that, {failed} failed, {elections} elections");
-        say($"  the copy took {clock.Elapsed.TotalSeconds:F0} s; most resident memory of a node: {MiB(memory)}");
-        return failed + elections == 0 && memory < Memory;
+        var (seconds, elections) = (clock.Elapsed.TotalSeconds, (await _nodes.Facts())[0].Term - term);
+        var memory = _nodes.Running.Values.Max(node => node.Memory.Peak);
+        say($"  during the copy: {copying.Beside(usual)}");
+        say($"  the copy took {seconds:F0} s, {_items / seconds:N0} rows/s, with {copying.Failed} failed writes and "
+            + $"{elections} elections; most resident memory of a node: {MiB(memory)}");
+        return copying.Failed + elections == 0 && memory < Memory;
     }
 
-    private async Task<double> WarmRate()
+    private async Task<Phase> Warm()
     {
-        await Put(seconds: 10);                 // for the JIT compiler
-        return (await Put(seconds: 10)).PerSecond;
+        await Replace(seconds: 10);             // for the JIT compiler
+        return await Replace(seconds: 0, least: OneSnapshot);
     }
 
-    private Task<TimedCalls> Put(int seconds) =>
-        _nodes.AtLeader<TimedCalls>($"put?callers={Writers}&seconds={seconds}&least=0&among={_items}");
+    private async Task<Phase> Replace(int seconds, long least = 0)
+    {
+        var before = HostProcess.CpuOf(_nodes.Running.Values);
+        var calls = await _nodes.AtLeader<TimedCalls>(
+            $"replace?callers={Writers}&seconds={seconds}&least={least}&among={_items}");
+        return new(calls.Done, calls.Failed, calls.Seconds, HostProcess.CpuOf(_nodes.Running.Values) - before);
+    }
+
+    private readonly record struct Phase(long Done, long Failed, double Seconds, TimeSpan Cpu)
+    {
+        private double Rate => Done / Seconds;
+
+        private double CpuPerWrite => Cpu.TotalMicroseconds / Done;
+
+        public static Phase operator +(Phase one, Phase other) =>
+            new(one.Done + other.Done, one.Failed + other.Failed, one.Seconds + other.Seconds, one.Cpu + other.Cpu);
+
+        /// <summary>The second ratio holds even if other programs have taken a changing part of the machine.</summary>
+        public string Beside(Phase usual) =>
+            $"{Rate / usual.Rate:F2} times that, or {usual.CpuPerWrite / CpuPerWrite:F2} by CPU time; {this}";
+
+        public override string ToString() =>
+            $"{Rate:N0} writes/s on {Cpu.TotalSeconds / Seconds:F1} cores, {CpuPerWrite:N0} µs each";
+    }
 }

@@ -35,6 +35,9 @@ internal static class TableProcess
         app.MapGet("/put", (int callers, int seconds, long least, long among) => TimedCalls.Run(
             callers, seconds, least,
             async () => (await shop.TrySend(new Put(Any(among), Any(among), Any(among)))).IsCommitted));
+        app.MapGet("/replace", (int callers, int seconds, long least, long among) => TimedCalls.Run(
+            callers, seconds, least,
+            async () => (await shop.TrySend(new Put(Any(among) / Gap * Gap, Any(among), Any(among)))).IsCommitted));
         app.MapGet("/flood", (int seconds) =>
             QueryBurst.Flood(seconds, async () => (await shop.TryRead(new Scan())).Outcome));
         app.MapGet("/has", () => shop.Read(new Has(0)));
