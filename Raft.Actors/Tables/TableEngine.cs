@@ -24,6 +24,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     private long _receiptsSeenMs;
     private string? _folder;
     private RunningTrial? _trial;
+    private Func<TimeSpan>? _now;
 
     public TableEngine(RaftMachine machine, TableRelease release, TableSchema schema)
     {
@@ -100,6 +101,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>Whether a migration is copying rows.</summary>
     public bool IsCopying => TableJob.RunningStep(_applied.Jobs) is { Kind: JobKind.Copy };
 
+    /// <summary>The time in which this node has computed its last chore.</summary>
+    public TimeSpan ChoreTime { get; private set; }
+
     /// <summary>The name of this node, for refusals.</summary>
     public NodeId Node { private get; set; }
 
@@ -124,7 +128,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         Action<ClientCall, ICaller> submit)
     {
         var watch = new TableWatch(node, thread, this, images, observer, submit);
-        (Node, _handlers.AwaitsHandover) = (node.Settings.Node, watch.Handover.Request);
+        (Node, _handlers.AwaitsHandover, _now) = (node.Settings.Node, watch.Handover.Request, () => node.Now);
         return watch;
     }
 
@@ -145,6 +149,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
             result = TableResult.Read(command, before.Position);
         else
         {
+            var began = TableMessages.ReadRequest(command) is (TableRequestKind.Chore, _) ? _now?.Invoke() : null;
             lock (Disk.Rows.Gate)
             {
                 var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows, _deleted), before)
@@ -157,6 +162,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
             }
 
             result = CatalogFacts.Confirm(result, before.Binding.HasFacts, context.Index);
+            if (began is { } start)
+                ChoreTime = _now!() - start;
         }
 
         _unapplied.Add(context, result, before.After(result.Rows, context.Index));

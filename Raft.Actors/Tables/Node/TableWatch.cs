@@ -19,9 +19,6 @@ internal sealed class TableWatch(
     INodeState node, INodeThread thread, TableEngine tables, IImageStore images, TurnObserver observer,
     Action<ClientCall, ICaller> submit) : IResultDuties, ICaller
 {
-    /// <summary>The pause after a step of a copy, as a multiple of the time that the step has taken.</summary>
-    private const int CopyPause = 3;
-
     private const string UpgradeFirst = "Roll back, and upgrade the library in a release of its own";
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
@@ -169,10 +166,9 @@ internal sealed class TableWatch(
 
     void ICaller.Answer(ClientAnswer answer)
     {
-        // While commands arrive, a copy takes only a part of the time, since they have to write both forms as well.
         var yields = tables.IsCopying && node.Ledger.Log.LastIndex > _choreBegan.Index + 1;
         _choreAt = node.Now + (answer is not CommandAnswer.Committed ? RetryPause
-            : yields ? TimeSpan.FromTicks(Math.Min(RetryPause.Ticks, CopyPause * (node.Now - _choreBegan.At).Ticks))
+            : yields ? CopyPace.PauseAfter(tables.ChoreTime, node.Now - _choreBegan.At)
             : TimeSpan.Zero);
     }
 
