@@ -71,7 +71,12 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         {
             // Two rows may have swapped the values of a unique index. And a row ahead of the cursor may have a copy,
             // because a job that stops forgets its end.
-            changed.ForEach(one => Store(one.Migration, one.Row, null));
+            foreach (var (migration, row, isMissed) in changed)
+            {
+                if (!isMissed || row.IsDeleted || (changed.Count > 1 && HasUniqueIndex(migration)))
+                    Store(migration, row, null);
+            }
+
             foreach (var (migration, row, _) in changed.Where(one => one is { IsMissed: true, Row.IsDeleted: false }))
                 Store(migration, row, migration.Converter!.Read(tables, row));
             tables.CheckSize(otherBytes);
@@ -95,6 +100,9 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
 
         tables.SetCatalog(release.Migrations.Switch(tables.Catalog, job.Version, job.Place!), hasBuiltIndexes: true);
     }
+
+    private static bool HasUniqueIndex(Migration migration) =>
+        migration.Targets[0].Indexes.Any(one => one.Index.IsUnique);
 
     /// <summary>Stores or removes the converted row that has the key of an old one.</summary>
     private void Store(Migration migration, Row source, object? row)
