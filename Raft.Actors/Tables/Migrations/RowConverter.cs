@@ -149,17 +149,26 @@ internal sealed class RowConverter
     /// </summary>
     private object WithUnconverted(object next, object? before, JsonElement wanted)
     {
-        var seen = TryCall(_back, TryCall(_convert, before));
+        var seen = Seen(before);
         if (before is null || before.Equals(seen))
             return next;
-        // If the function fails on the stored row, nothing shows what it discards, so each property is tried.
-        var (stored, plain) = (JsonOf(before, Former), JsonOf(next, Former));
-        var merged = seen is null ? stored : StoredJson.Parse(
-            UnconvertedValues.Keep(stored, JsonOf(seen, Former), plain)
-            ?? throw new CommandFailedException(
+        var (stored, plain, isReadable) = (JsonOf(before, Former), JsonOf(next, Former), seen is not null);
+        if (!isReadable)
+        {
+            // The part of the row on which the functions work shows what they discard.
+            var part = UnconvertedValues.MostOf(stored, plain, json => Seen(Parse(json)) is not null, false);
+            (stored, seen) = (StoredJson.Parse(part), Seen(Parse(part)) ?? next);
+        }
+
+        // A row on which the function fails is never refused, because the copy waits until a command replaces it.
+        var (merged, isWhole) = UnconvertedValues.Keep(stored, JsonOf(seen!, Former), plain);
+        if (isReadable && !isWhole)
+            throw new CommandFailedException(
                 $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
-                + "discards, and an earlier release would lose them"));
-        return Parse(UnconvertedValues.MostOf(merged, plain, Fits, keepsLists: seen is not null));
+                + "discards, and an earlier release would lose them");
+        return Parse(UnconvertedValues.MostOf(StoredJson.Parse(merged), plain, Fits, keepsLists: isReadable));
+
+        object? Seen(object? old) => TryCall(_back, TryCall(_convert, old));
 
         bool Fits(ReadOnlyMemory<byte> json) =>
             TryCall(_convert, Parse(json)) is { } row && StoredJson.AreEqual(wanted, JsonOf(row, _table));

@@ -8,21 +8,21 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal static class UnconvertedValues
 {
-    /// <summary>Returns the JSON to store, or null if it would lose a value that the command has left.</summary>
+    /// <summary>Returns the JSON to store, and whether it has each value that the command has left.</summary>
     /// <param name="stored">The row before the command.</param>
     /// <param name="seen">The same after the migration and <c>back</c>.</param>
     /// <param name="next">What <c>back</c> has made of the command's row.</param>
-    public static ReadOnlyMemory<byte>? Keep(JsonElement stored, JsonElement seen, JsonElement next)
+    public static (ReadOnlyMemory<byte> Json, bool IsWhole) Keep(JsonElement stored, JsonElement seen, JsonElement next)
     {
         var isWhole = true;
         var json = StoredJson.Write(to => isWhole = Merge(to, stored, seen, next));
-        return isWhole ? json : default(ReadOnlyMemory<byte>?);
+        return (json, isWhole);
     }
 
     /// <summary>The merged row, or else the plain one with each merged value that still fits, at any depth.</summary>
     /// <param name="merged">The row with the stored values.</param>
     /// <param name="plain">The row without them.</param>
-    /// <param name="fits">Whether a row converts to what the command has set.</param>
+    /// <param name="fits">Whether a row is acceptable.</param>
     /// <param name="keepsLists">Whether a collection stays merged although it does not fit, to refuse the row.</param>
     public static ReadOnlyMemory<byte> MostOf(
         JsonElement merged, JsonElement plain, Func<ReadOnlyMemory<byte>, bool> fits, bool keepsLists)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables.Migrations;
@@ -123,6 +124,38 @@ public sealed class ConvertedTableSpecs : TableBench
 
         var old = Deploy<OrderV1>();
         Assert.Equal(new("c2", 9900, "note 5"), Read(() => old[5]));
+    }
+
+    [Fact]
+    public void Replacing_such_a_row_with_a_changed_list_keeps_what_it_discards_in_the_unchanged_items()
+    {
+        RaftTable<int, BasketV1> old = null!;
+        RaftTable<int, Basket> baskets = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, BasketV1>("baskets"));
+        Do(() => old.Set(1, new("odd", [new("a", 1, "first"), new("b", 2, "second")])));
+        Deploy<OrderV1>((release, _) => release.Migrates(
+            baskets = release.Has<int, Basket>("baskets"),
+            (BasketV1 one) => new Basket(Guid.Parse(one.Owner), [.. one.Orders.Select(order => order.Cents)]),
+            one => new BasketV1($"{one.Owner}", [.. one.Cents.Select(cents => new OrderV1("", cents, ""))])));
+
+        Do(() => baskets.Set(1, new(Guid.Empty, [300, 1])));
+
+        Deploy<OrderV1>((release, _) => old = release.Has<int, BasketV1>("baskets"));
+        Assert.Equal([new("", 300, ""), new OrderV1("a", 1, "first")], Read(() => old[1].Orders.ToList()));
+    }
+
+    [Fact]
+    public void A_change_behind_the_cursor_writes_only_the_index_entries_that_differ()
+    {
+        var orders = DeployNew();
+        Activate();
+        Request(TableRequestKind.Chore);
+        var position = Index;
+
+        var result = TableResult.Read(Append(() => orders.Set(1, new("c1", 99))).Payload, position);
+
+        // The old entry for the amount, and the new one. Neither form gets one for the customer.
+        Assert.Equal(2, result.Rows.Count(row => row.Table == TableHead.Entries));
     }
 
     [Fact]
@@ -295,6 +328,10 @@ public sealed class ConvertedTableSpecs : TableBench
         });
 
     private sealed record OrderV1([RaftIndex] string Customer, int Cents, string Note);
+
+    private sealed record BasketV1(string Owner, ImmutableArray<OrderV1> Orders);
+
+    private sealed record Basket(Guid Owner, ImmutableArray<int> Cents);
 
     private sealed record Card(string First, string Last, string Fax);
 

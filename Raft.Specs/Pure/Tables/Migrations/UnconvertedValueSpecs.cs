@@ -20,9 +20,9 @@ public sealed class UnconvertedValueSpecs
     {
         var seen = stored.Replace("'N':5", "'N':0").Replace("'X'", "'x'");
 
-        var json = UnconvertedValues.Keep(Parse(stored), Parse(seen), Parse(next));
+        var (json, isWhole) = UnconvertedValues.Keep(Parse(stored), Parse(seen), Parse(next));
 
-        Assert.Equal(kept, json is { } bytes ? Encoding.UTF8.GetString(bytes.Span).Replace('"', '\'') : null);
+        Assert.Equal(kept, isWhole ? Encoding.UTF8.GetString(json.Span).Replace('"', '\'') : null);
 
         static JsonElement Parse(string text) => JsonElement.Parse(text.Replace('\'', '"'));
     }
