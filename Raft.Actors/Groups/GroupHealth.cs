@@ -23,7 +23,13 @@ internal static class GroupHealth
         NodeMetrics.Meter.CreateObservableGauge(
             "raft.ready", MeasureReadiness, description: "1 while this host is ready for a group or a set");
         NodeMetrics.Meter.CreateObservableGauge(
-            "raft.backup.age", MeasureBackups, "s", "The time since the last good scheduled backup began");
+            "raft.backup.age", () => MeasureBackups(report => report), "s",
+            "The time since the last good scheduled backup began");
+        NodeMetrics.Meter.CreateObservableGauge(
+            "raft.backup.log.age", () => MeasureBackups(report => report?.Log), "s",
+            "The time since the last good file of the log backup began");
+        NodeMetrics.Meter.CreateObservableCounter(
+            "raft.backup.log.gaps", MeasureGaps, "{gap}", "The gaps that this node has found in the log backup");
     }
 
     private static IEnumerable<RaftGroup> Groups =>
@@ -94,13 +100,19 @@ internal static class GroupHealth
         _ => null,
     };
 
-    private static IEnumerable<Measurement<double>> MeasureBackups() =>
+    private static IEnumerable<Measurement<double>> MeasureBackups(Func<BackupReport?, BackupReport?> kind) =>
         from one in Groups
-        let backups = one.Link.Health.Backups
+        let backups = kind(one.Link.Health.Backups)
         where backups is { LastUnixMs: > 0 } && !one.Stopped.IsCompleted
-        select new Measurement<double>(
-            backups.AgeMs / 1000.0, new("group", one.Link.Shard?.Name ?? one.Name),
-            new("node", one.Settings.Node.Value));
+        select new Measurement<double>(backups.AgeMs / 1000.0, TagsOfSchedule(one));
+
+    private static IEnumerable<Measurement<long>> MeasureGaps() =>
+        from one in Groups
+        where one.Link.Health.Backups?.Log is not null && !one.Stopped.IsCompleted
+        select new Measurement<long>(one.Link.Health.LogGaps, TagsOfSchedule(one));
+
+    private static KeyValuePair<string, object?>[] TagsOfSchedule(RaftGroup one) =>
+        [new("group", one.Link.Shard?.Name ?? one.Name), new("node", one.Settings.Node.Value)];
 
     private static IEnumerable<Measurement<long>> MeasureReadiness() =>
         from one in Groups

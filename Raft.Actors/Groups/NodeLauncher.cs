@@ -36,6 +36,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Settings = settings with
             {
                 Shard = recipe.Shard,
+                HasLogBackup = settings.Backups.HasLog && !settings.IsDrill,
                 InitialConfiguration = autopilot is not null ? ClusterConfiguration.Empty
                     : recipe.Shard is null ? settings.InitialConfiguration
                     : settings.InitialConfiguration.PreferLeader(recipe.Shard.Index),
@@ -159,6 +160,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
 
     private IStateMachine Announce(string group, RaftSettings settings, IStateMachine machine)
     {
+        settings.Backups.CheckMachine(group, machine);
         if (machine is IObjectMachine typed)
         {
             typed.Start(problem => system.Log.Warning("The state machine of group {0}: {1}", group, problem));

@@ -41,6 +41,9 @@ internal interface ILeaderInputs
     /// <summary>Why a result must not add data, or null.</summary>
     string? WhyFull => null;
 
+    /// <summary>The time of day of a batch of results, or null. Unlike <see cref="UtcMs"/> it never warns.</summary>
+    long? BatchUtcMs => null;
+
     /// <summary>The name of the log's history, as a status shows it; null if it has none yet.</summary>
     string? History => null;
 

@@ -94,7 +94,25 @@ public sealed record ReadLog(long From, int Count) : IClientRequest<LogPage>
     /// The most bytes of entries in one page, or one larger entry.
     /// </summary>
     public const int MaxBytes = 1 << 20;
+
+    /// <summary>
+    /// For a log backup: how far it has stored the log. It gets only applied entries, also from the archive, and none
+    /// if <see cref="Count"/> is 0. A node before 0.8.0 ignores this.
+    /// </summary>
+    internal LogCursor? Stored { get; init; }
 }
+
+/// <summary>An entry in a history.</summary>
+/// <param name="History">The name of the history, or 0 for no entry at all.</param>
+/// <param name="Index">Its index.</param>
+internal readonly record struct LogCursor(long History, long Index);
+
+/// <summary>What a node tells a log backup beside its entries, as of the <see cref="LogPage.LastIndex"/>.</summary>
+/// <param name="History">The name of its history.</param>
+/// <param name="Position">The position of that index.</param>
+/// <param name="StateHash">The hash of its rows.</param>
+/// <param name="UtcMs">Its time of day if it leads and a majority confirms its clock; otherwise 0.</param>
+internal sealed record AppliedLog(long History, long Position, ulong StateHash, long UtcMs);
 
 /// <summary>A part of a node's log.</summary>
 /// <param name="FirstIndex">The first index that the node has in memory.</param>
@@ -102,7 +120,11 @@ public sealed record ReadLog(long From, int Count) : IClientRequest<LogPage>
 /// <param name="CommitIndex">The node's commit index.</param>
 /// <param name="Entries">Consecutive entries from the requested index on, or from the first one in memory.</param>
 public sealed record LogPage(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<LogEntry> Entries)
-    : ClientAnswer;
+    : ClientAnswer
+{
+    /// <summary>In the answer to a log backup; otherwise null.</summary>
+    internal AppliedLog? Applied { get; init; }
+}
 
 /// <summary>
 /// Requests the hash of all entries that a node applied up to an index, and of their answers. If two nodes have

@@ -8,13 +8,18 @@ using Raft.Actors.Timing;
 namespace Raft.Actors.Backups;
 
 /// <summary>
-/// Runs the <see cref="BackupSchedule"/> of a group for as long as its node runs. A set has one, with its first shard.
+/// Runs the <see cref="BackupSchedule"/> and the <see cref="LogBackup"/> of a group for as long as its node runs. A set
+/// has one, with its first shard.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the actor")]
 internal sealed class BackupActor(RaftGroup group, BackupParticipants participants) : UntypedActor, IWithTimers
 {
-    private readonly BackupSchedule _schedule = new(group.Settings.Node, group.Settings.Backups.Every);
-    private readonly BackupWriter _writer = new(group, participants, Context.GetLogger());
+    private readonly BackupWriter _writer = new(group, participants, new(group), Context.GetLogger());
+    private readonly LogBackup? _log = !group.Settings.Backups.HasLog ? null : new(
+        group, new(group), ScheduleOf(group, group.Settings.Backups.Log, "log backup"), Context.Self,
+        Context.GetLogger());
+
+    private readonly BackupSchedule _schedule = ScheduleOf(group, group.Settings.Backups.Every, "backup");
     private readonly IPeers _peers = group.Own.Peers.ForClient();
     private readonly CancellationTokenSource _stop = new();
     private Task<DateTimeOffset?>? _search;
@@ -53,21 +58,36 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
             case RoundEnded: NextRound(); break;
             case NodeStatus status: Hear(status); break;
             case Written { Failure: { } reason }: _schedule.Failed(Now, reason); break;
-            case Written: _schedule.Succeeded(Now, _writer.Undeleted); break;
+            case Written written: Succeeded(written); break;
+            case LogBackup.Written written: _log!.End(written, Now); break;
+            case ClientReturn page: _log!.Answered(page); return;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
 
         // A host that is no member hears nothing of the backups.
         var takesPart = participants.Nodes is not null;
-        group.Link.Health.Backups = takesPart ? _schedule.Report(Now) : null;
-        group.Link.Health.Report(_schedule, takesPart ? [.. _schedule.Symptoms(Now)] : []);
+        group.Link.Health.Backups = takesPart ? _schedule.Report(Now) with { Log = _log?.Report(Now) } : null;
+        group.Link.Health.Report(
+            _schedule, takesPart ? [.. _schedule.Symptoms(Now), .. _log?.Symptoms(Now) ?? []] : []);
+    }
+
+    /// <summary>Both schedules share their rounds, so the shorter interval decides how long those are.</summary>
+    private static BackupSchedule ScheduleOf(RaftGroup group, TimeSpan every, string what) =>
+        new(group.Settings.Node, every, what) { Round = BackupSchedule.RoundFor(group.Settings.Backups.Shortest) };
+
+    private void Succeeded(Written written)
+    {
+        _schedule.Succeeded(Now, _writer.Undeleted);
+        _log?.BackedUp(written.Ends!);
     }
 
     private void Hear(NodeStatus status)
     {
-        if (participants.Include(status))
-            _schedule.Hear(status.Node, status.Backups);
+        if (!participants.Include(status))
+            return;
+        _schedule.Hear(status.Node, status.Backups);
+        _log?.Hear(status.Node, status.Backups?.Log, Now);
     }
 
     private void NextRound()
@@ -77,20 +97,31 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
         if (serves)
         {
             _schedule.Serves(Now);
+            _log?.Schedule.Serves(Now);
             SearchFolder();
         }
 
         _schedule.CanWrite = serves && _knowsFolder && participants.MissingShards().Count == 0;
-        var time = group.Time.GetUtcNow();
-        if (serves && _knowsFolder && _schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), participants.Leader))
-            _ = Write(time, Self);
+        _log?.Schedule.CanWrite = _schedule.CanWrite;
+        if (serves && _knowsFolder)
+            BeginWhatIsDue();
 
         _schedule.BeginRound(Now);
+        _log?.Schedule.BeginRound(Now);
         if (participants.Nodes is not { Members.IsEmpty: false } members)
             return;
         _peers.UpdateMembers(members);
         foreach (var member in members.Members.Keys.Where(one => one != group.Settings.Node))
             _peers.Send(member, GetStatus.Instance, Self);
+    }
+
+    private void BeginWhatIsDue()
+    {
+        var (time, leader) = (group.Time.GetUtcNow(), participants.Leader);
+        if (_schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), leader, _log?.NeedsBackup == true))
+            _ = Write(time, Self);
+        if (_log?.Schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), leader) == true)
+            _ = _log.Write(leader!.Value, time, _stop.Token);
     }
 
     /// <summary>
@@ -112,8 +143,8 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
 
     private async Task Write(DateTimeOffset time, IActorRef self)
     {
-        var failure = await _writer.Write(time, _stop.Token).ConfigureAwait(false);
-        self.Tell(new Written(failure), ActorRefs.NoSender);
+        var (ends, failure) = await _writer.Write(time, _stop.Token).ConfigureAwait(false);
+        self.Tell(new Written(ends, failure), ActorRefs.NoSender);
     }
 
     private sealed record RoundEnded : INoSerializationVerificationNeeded, IDeadLetterSuppression
@@ -121,5 +152,6 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
         public static readonly RoundEnded Instance = new();
     }
 
-    private sealed record Written(string? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record Written(List<LogCursor>? Ends, string? Failure)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
@@ -11,20 +11,21 @@ namespace Raft.Actors.Backups;
 /// <param name="group">The embedded group, whose name ends that of each file; null for the store.</param>
 internal sealed class BackupFolder(string path, int keep, string? group = null)
 {
-    private const string Start = "raft-????????T?????????Z", Extension = ".raft";
+    private const string Start = "raft-????????T?????????Z", Extension = StoredBackup.Extension;
     private const string TimeFormat = "'raft-'yyyyMMdd'T'HHmmssfff'Z'";
 
-    private readonly string _end = group is null ? Extension : $"-{group}{Extension}";
+    private readonly string _label = group is null ? "" : $"-{group}";
 
-    /// <summary>The path of a new backup. This creates the folder.</summary>
-    public string Next(DateTimeOffset now)
+    /// <summary>The path of a new backup or log file. This creates the folder.</summary>
+    public string Next(DateTimeOffset now, string extension = Extension)
     {
+        var end = _label + extension;
         DurableFile.MakeFolder(path, isPrivate: false);
-        DurableFile.DeleteAbandoned(Path.Combine(path, Start + _end));
-        return Path.Combine(path, now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + _end);
+        DurableFile.DeleteAbandoned(Path.Combine(path, Start + end));
+        return Path.Combine(path, now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + end);
     }
 
-    /// <summary>Deletes the backups that a new one replaces. A file that is no backup stays.</summary>
+    /// <summary>Deletes the backups that a new one replaces, and then their log files. Any other file stays.</summary>
     /// <param name="newest">The file that was just verified and stored.</param>
     /// <returns>The number of backups of other histories.</returns>
     public int Trim(string newest)
@@ -32,10 +33,12 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
         if (Read(newest) is not { } latest)
             return 0;
         var all = Backups().ToList();
-        foreach (var backup in BackupRotation.Obsolete(latest, all, keep))
-            File.Delete(Path.Combine(path, backup.Name));
+        var obsolete = BackupRotation.Obsolete(latest, all, keep).ToList();
+        obsolete.ForEach(backup => File.Delete(Path.Combine(path, backup.Name)));
+        foreach (var log in BackupRotation.ObsoleteLogs(latest, all.Except(obsolete), Logs()))
+            File.Delete(Path.Combine(path, log));
         return all.Count(other => !BackupRotation.HaveOneHistory(latest, other)
-            && other.Name.EndsWith(_end, StringComparison.Ordinal));
+            && other.Name.EndsWith(_label + Extension, StringComparison.Ordinal));
     }
 
     /// <summary>Deletes the backups above the number to keep, without a new one.</summary>
@@ -57,26 +60,39 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     public DateTimeOffset? LastTime(DateTimeOffset now, Predicate<LedgerSnapshot> counts) =>
         Backups().Where(backup => counts(backup.Records[0])).Select(TimeOf).Where(time => time <= now).Max();
 
+    /// <summary>How far the log backup in this folder has come.</summary>
+    public LogEnds EndsOfLog(int shards) => Directory.Exists(path)
+        ? LogEnds.From(
+            Logs().Select(log => log.File), Backups().OrderBy(backup => backup.Name, StringComparer.Ordinal), shards)
+        : new(shards);
+
+    /// <summary>The log files that can be read, one at a time and in the order of their names.</summary>
+    private IEnumerable<(string Name, LogFile File)> Logs() =>
+        from file in Directory.GetFiles(path, Start + _label + LogFile.Extension).Order(StringComparer.Ordinal)
+        let log = Read(file, stream => LogFile.Read(stream, Path.GetFileName(file)))
+        where log is not null
+        select (Path.GetFileName(file), log);
+
     // The backups of a group that version 0.4.0 has written lack its name.
-    private IEnumerable<BackupFile> Backups() => Directory.EnumerateFiles(path, Start + _end)
+    private IEnumerable<BackupFile> Backups() => Directory.EnumerateFiles(path, Start + _label + Extension)
         .Union(Directory.EnumerateFiles(path, Start + Extension)).Select(Read).OfType<BackupFile>();
 
     private static DateTimeOffset? TimeOf(BackupFile backup) => DateTimeOffset.TryParseExact(
         backup.Name.AsSpan(0, Math.Min(Start.Length, backup.Name.Length)), TimeFormat, CultureInfo.InvariantCulture,
         DateTimeStyles.AssumeUniversal, out var time) ? time : null;
 
-    private static BackupFile? Read(string file) =>
-        RecordsOf(file) is { } records ? new(Path.GetFileName(file), records, File.GetLastWriteTimeUtc(file)) : null;
+    private static BackupFile? Read(string file) => Read(file, stream => new BackupFile(
+        Path.GetFileName(file), [.. StoredBackup.AllIn(stream, file).Select(part => part.Record)],
+        File.GetLastWriteTimeUtc(file)));
 
-    /// <summary>The record of a backup, or one for each shard of a set; null for any other file.</summary>
-    private static List<LedgerSnapshot>? RecordsOf(string file)
+    /// <summary>Returns null for a file that is damaged, or of another kind.</summary>
+    private static T? Read<T>(string file, Func<Stream, T> read)
+        where T : class
     {
         try
         {
-            using var backup = File.OpenRead(file);
-            return SetBackup.Begins(backup)
-                ? [.. SetBackup.Open(backup).Parts.Select(part => part.Record)]
-                : [Backup.RecordOf(backup)];
+            using var stream = File.OpenRead(file);
+            return read(stream);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException
             or InvalidDataException)

@@ -1,3 +1,4 @@
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Backups;
@@ -38,6 +39,29 @@ internal static class BackupRotation
             backup => backup.Name != newest.Name && HaveOneHistory(newest, backup) && IsLater(newest, backup)));
         var sound = newest.IsSuspect ? earlier.Find(backup => !backup.IsSuspect) : null;
         return earlier.Skip(keep - 1).Where(backup => backup != sound);
+    }
+
+    /// <summary>
+    /// The log files to delete: those of the newest backup's history that end before all its remaining backups. A
+    /// later file without entries stays too, because it proves a time.
+    /// </summary>
+    /// <param name="newest">The backup that has just been verified and stored.</param>
+    /// <param name="remaining">The backups that stay in its folder.</param>
+    /// <param name="logs">The log files in that folder.</param>
+    public static IEnumerable<string> ObsoleteLogs(
+        BackupFile newest, IEnumerable<BackupFile> remaining, IEnumerable<(string Name, LogFile File)> logs)
+    {
+        var kept = remaining.Where(backup => HaveOneHistory(newest, backup)).Append(newest).ToList();
+        var oldestName = kept.Select(backup => backup.Name).Min(StringComparer.Ordinal);
+        var oldest = newest.Records.Select((record, shard) => StoredBackup.CursorOf(record) with
+        {
+            Index = kept.Min(backup => backup.Records[shard].Snapshot.Index),
+        }).ToList();
+        return from log in logs
+               where string.CompareOrdinal(log.Name, oldestName) < 0 && log.File.Sections.All(section =>
+                   oldest.ElementAtOrDefault(section.Shard) is var first && section.History == first.History
+                   && section.Last <= first.Index)
+               select log.Name;
     }
 
     /// <summary>Sorts the backups of one history.</summary>

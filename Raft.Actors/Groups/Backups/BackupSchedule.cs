@@ -10,7 +10,8 @@ namespace Raft.Actors.Backups;
 /// </summary>
 /// <param name="self">This process's node.</param>
 /// <param name="every">The interval between two backups.</param>
-internal sealed class BackupSchedule(NodeId self, TimeSpan every)
+/// <param name="what">What it writes, for messages.</param>
+internal sealed class BackupSchedule(NodeId self, TimeSpan every, string what = "backup")
 {
     private static readonly long MaxMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
@@ -25,13 +26,15 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     private string? _undeleted;
 
     /// <summary>The length of a round, in which the process asks the other members and then decides.</summary>
-    public TimeSpan Round { get; } = TimeSpan.FromSeconds(Math.Min(5, every.TotalSeconds / 4));
+    public TimeSpan Round { get; init; } = RoundFor(every);
 
     /// <summary>The age at which a backup is overdue. It leaves time for an election and for the writing.</summary>
     public TimeSpan Deadline { get; } = every + TimeSpan.FromSeconds(Math.Max(15, every.TotalSeconds / 2));
 
     /// <summary>Whether this process serves the group, or all shards of the set.</summary>
     public bool CanWrite { get; set; }
+
+    public static TimeSpan RoundFor(TimeSpan every) => TimeSpan.FromSeconds(Math.Min(5, every.TotalSeconds / 4));
 
     /// <summary>The node serves. Before that no backup is missed, because the group may not be founded yet.</summary>
     public void Serves(TimeSpan now) => _servesSince ??= now;
@@ -61,11 +64,16 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     }
 
     /// <summary>At the end of a round: begins a backup if one is due and this process is its writer.</summary>
-    public bool TryBegin(TimeSpan now, long unixMs, NodeId? leader)
+    /// <param name="now">The time.</param>
+    /// <param name="unixMs">The time of day.</param>
+    /// <param name="leader">The leader, or null.</param>
+    /// <param name="isNeeded">Whether this process needs one now, because its log backup has none to begin at.</param>
+    public bool TryBegin(TimeSpan now, long unixMs, NodeId? leader, bool isNeeded = false)
     {
         var isDue = _last is null || now + (Round / 2) >= _last.At + every;
         var isUnderWay = _writing is not null || _answers.Values.Any(report => report?.IsWriting == true);
-        if (!isDue || isUnderWay || now < _failure?.RetryAt || leader is null || WriterUnder(leader.Value) != self)
+        if (isUnderWay || now < _failure?.RetryAt || leader is null
+            || !(isNeeded || (isDue && WriterUnder(leader.Value) == self)))
             return false;
         _writing = new Moment(Math.Max(1, unixMs), now);
         return true;
@@ -96,12 +104,12 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
     public IEnumerable<Symptom> Symptoms(TimeSpan now)
     {
         if (_failure is not null)
-            yield return new(ProblemCode.BackupFailing, self, "The scheduled backup has failed.")
+            yield return new(ProblemCode.BackupFailing, self, $"The scheduled {what} has failed.")
             {
                 Detail = _failure.Reason,
             };
         else if (IsStalled(now))
-            yield return new(ProblemCode.BackupFailing, self, "The scheduled backup hangs, or is unusually slow.")
+            yield return new(ProblemCode.BackupFailing, self, $"The scheduled {what} hangs, or is unusually slow.")
             {
                 Advice = "Check the folder or the target of this node. Meanwhile another member writes, if one can.",
             };
@@ -114,8 +122,8 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every)
         // A process that has just started knows only its own folder, until the others have answered.
         if (now - _servesSince > 2 * Round && now - (_last?.At ?? _servesSince) > Deadline)
             yield return new(ProblemCode.BackupOverdue, null, _last is null
-                ? "A backup is overdue, and no good one is known."
-                : "A backup is overdue. The last good one is from "
+                ? $"A {what} is overdue, and no good one is known."
+                : $"A {what} is overdue. The last good one is from "
                     + $"{Numbering.TextOf(DateTimeOffset.FromUnixTimeMilliseconds(_last.UnixMs))}.");
     }
 

@@ -11,15 +11,40 @@ internal readonly record struct BackupSettings(TimeSpan Every, string? Folder, i
 {
     public bool IsScheduled => Every > TimeSpan.Zero;
 
+    /// <summary>The interval of the log backup, or zero for none.</summary>
+    public TimeSpan Log { get; init; }
+
+    public bool HasLog => Log > TimeSpan.Zero;
+
+    public TimeSpan Shortest => HasLog && Log < Every ? Log : Every;
+
     /// <exception cref="RaftConfigException">A setting is not valid.</exception>
     public static BackupSettings Create(SettingsReader read, string folder)
     {
         var every = read.Span("backup.every", TimeSpan.Zero, TimeSpan.FromDays(30));
         if (every > TimeSpan.Zero && every < TimeSpan.FromSeconds(1))
             throw read.Bad("backup.every", "must be at least 1s, or 0s for no schedule");
+        var log = read.Span("backup.log", TimeSpan.Zero, TimeSpan.FromHours(1));
+        if (log > TimeSpan.Zero && log < TimeSpan.FromSeconds(1))
+            throw read.Bad("backup.log", "must be at least 1s, or 0s for no log backup");
+        if (log > TimeSpan.Zero && every == TimeSpan.Zero)
+            throw read.Bad("backup.log", "the log continues full backups, so set raft.backup.every too");
         return new BackupSettings(
             every, string.IsNullOrWhiteSpace(folder) ? null : folder, read.Count("backup.keep", 1, 10_000),
-            read.Span("backup.timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)));
+            read.Span("backup.timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)))
+        {
+            Log = log,
+        };
+    }
+
+    /// <exception cref="RaftConfigException">Only the log of tables can be replayed without the user's code.</exception>
+    public void CheckMachine(string group, Machines.IStateMachine machine)
+    {
+        if (HasLog && machine is not Machines.RaftTableMachine)
+            throw new RaftConfigException(
+                "raft.backup.log", FormattableString.Invariant($"{Log.TotalSeconds}s"),
+                $"only tables have a log backup, and the state machine of {group} is no RaftTableMachine. Set it only "
+                + "for the groups with tables");
     }
 
     /// <exception cref="RaftConfigException">A schedule has no destination, or two.</exception>

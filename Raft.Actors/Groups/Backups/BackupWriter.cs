@@ -4,7 +4,6 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
-using Raft.Actors.Timing;
 
 namespace Raft.Actors.Backups;
 
@@ -14,8 +13,10 @@ namespace Raft.Actors.Backups;
 /// </summary>
 /// <param name="group">The node of a group, or that of a set's first shard.</param>
 /// <param name="participants">Those of its schedule.</param>
+/// <param name="destination">Stores the file.</param>
 /// <param name="log">The log.</param>
-internal sealed class BackupWriter(RaftGroup group, BackupParticipants participants, ILoggingAdapter log)
+internal sealed class BackupWriter(
+    RaftGroup group, BackupParticipants participants, BackupDestination destination, ILoggingAdapter log)
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
@@ -24,64 +25,46 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
     /// <summary>Why the last backup could not delete the old ones, or null.</summary>
     public string? Undeleted { get; private set; }
 
-    private string Name => _set?.Name ?? group.Name;
+    private string Name => destination.Name;
 
-    // The backups of the store name no group.
-    private string? Label => _set?.Name ?? group.Judge.Group;
-
-    private BackupFolder Folder => new(_settings.Folder ?? Path.GetTempPath(), _settings.Keep, Label);
-
-    private IEnumerable<string> Shards => ShardPlace.All(Name, _set?.Count ?? 0).Select(shard => shard.Group);
+    private BackupFolder Folder => destination.Folder;
 
     /// <summary>Warns of a folder on the data's disk. Returns the time of its last backup of this history.</summary>
-    public Task<DateTimeOffset?> InspectFolder() => InBackground(() =>
+    public Task<DateTimeOffset?> InspectFolder() => destination.InBackground(() =>
     {
         if (_settings.Folder is not { } path)
-            return Task.FromResult<DateTimeOffset?>(null);
+            return null;
         DurableFile.MakeFolder(path, isPrivate: false);
         WarnIfBesideData();
-        return Task.FromResult(Folder.LastTime(group.Time.GetUtcNow(), IsOfThisHistory));
+        return Folder.LastTime(group.Time.GetUtcNow(), IsOfThisHistory);
     });
 
-    /// <summary>Returns null when the backup is stored, or else the reason why it is not.</summary>
-    public async Task<string?> Write(DateTimeOffset time, CancellationToken stop)
+    /// <summary>Returns the last entry of each shard when the backup is stored, or else why it is not.</summary>
+    public async Task<(List<LogCursor>? Ends, string? Failure)> Write(DateTimeOffset time, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(_settings.Timeout, group.Time);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            // A hung disk ignores the token.
-            var place = await Store(time, limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
-            _hasFailed = false;
-            log.Info("A backup of {0} is verified, and stored as {1}", Name, place);
-            return null;
-        }
-        catch (Exception failure)
-        {
-            _hasFailed = true;
-            var reason = late.IsCancellationRequested ? "it has not ended within raft.backup.timeout" : failure.Message;
-            if (!stop.IsCancellationRequested)
-                log.Warning(
-                    "The backup of {0} has failed: {1}. Remove the cause; another try follows", Name,
-                    reason.TrimEnd('.'));
-            return reason;
-        }
+        var (ends, reason) = await destination.Try(cancel => Store(time, cancel), stop).ConfigureAwait(false);
+        _hasFailed = reason is not null;
+        if (reason is not null && !stop.IsCancellationRequested)
+            log.Warning(
+                "The backup of {0} has failed: {1}. Remove the cause; another try follows", Name, reason.TrimEnd('.'));
+        return (ends, reason);
     }
 
-    private async Task<string> Store(DateTimeOffset time, CancellationToken cancel)
+    private async Task<List<LogCursor>> Store(DateTimeOffset time, CancellationToken cancel)
     {
         if (participants.MissingShards() is [_, ..] missing)
             throw new InvalidOperationException(
                 $"no host with a schedule runs all shards, and this one lacks {ShardPlace.Names(missing)}. Add one "
                 + "host to all shards, for example as a learner, or schedule raft backup instead");
-        var path = await InBackground(() => Task.FromResult(NextPath(time))).ConfigureAwait(false);
-        using var file = await InBackground(
-            () => Task.FromResult(new DurableFile.UnfinishedFile(path, replaces: false))).ConfigureAwait(false);
+        var path = await destination.InBackground(() => NextPath(time)).ConfigureAwait(false);
+        using var file = await destination.Create(path).ConfigureAwait(false);
         var set = _set is null ? null : new SetBackup.Writer(file.Stream, Name, _set.Count);
-        foreach (var node in set is null ? [group] : Shards.Select(RaftGroups.Get(group.System).Latest))
+        List<LogCursor> ends = [];
+        foreach (var node in destination.Shards)
         {
             using var backup = await Take(node!, cancel).ConfigureAwait(false);
-            await InBackground(async () =>
+            ends.Add(StoredBackup.CursorOf(backup.Snapshot));
+            await destination.InBackground(async () =>
             {
                 // Only the disk of the node's own data needs a reserve for its writes.
                 if (node!.Link.Tables is not null && IsBesideData(Path.GetDirectoryName(path)!))
@@ -91,7 +74,9 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
             }).ConfigureAwait(false);
         }
 
-        return await InBackground(() => Deliver(file, path, cancel)).ConfigureAwait(false);
+        var place = await destination.InBackground(() => Deliver(file, path, cancel)).ConfigureAwait(false);
+        log.Info("A backup of {0} is verified, and stored as {1}", Name, place);
+        return ends;
     }
 
     private Task<Backup> Take(RaftGroup node, CancellationToken cancel) =>
@@ -109,18 +94,12 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
     private async Task<string> Deliver(DurableFile.UnfinishedFile file, string path, CancellationToken cancel)
     {
         Verify(file.Stream);
-        cancel.ThrowIfCancellationRequested();
-        if (group.Settings.BackupTarget is { } target)
-        {
-            await target.Save(Path.GetFileName(path), Reader(file.Stream), cancel).WaitAsync(cancel)
-                .ConfigureAwait(false);
-            return Path.GetFileName(path);
-        }
-
-        file.Publish();
+        var place = await destination.Deliver(file, path, cancel).ConfigureAwait(false);
+        if (!destination.IsFolder)
+            return place;
         WarnIfBesideData();                     // its volume may have been unmounted
         DeleteOld(() => Folder.Trim(path));
-        return path;
+        return place;
     }
 
     /// <summary>After a failure the folder may be full, and the operator may have lowered the number to keep.</summary>
@@ -167,23 +146,12 @@ internal sealed class BackupWriter(RaftGroup group, BackupParticipants participa
     {
         if (!SetBackup.Begins(file))
         {
-            Backup.Open(Reader(file)).Dispose();
+            Backup.Open(BackupDestination.Reader(file)).Dispose();
             return;
         }
 
         var set = SetBackup.Open(file);
         foreach (var part in set.Parts)
             set.Read(part).Dispose();
-    }
-
-    private static FileSection Reader(Stream file) => new(file, 0, file.Length, ownsFile: false) { Position = 0 };
-
-    /// <summary>Keeps files and the application's code off the actors' threads. Virtual time waits for them.</summary>
-    private Task<T> InBackground<T>(Func<Task<T>> work)
-    {
-        var running = Task.Run(work);
-        if (group.Time is ManualTime)
-            Task.WaitAny(running);
-        return running;
     }
 }

@@ -53,11 +53,12 @@ internal sealed class NodeHealth(TimeProvider time)
     /// <summary>The scheduled backups, with their age as of now; null without a schedule.</summary>
     public BackupReport? Backups
     {
-        get => _backups is var (report, at)
-            ? report with { AgeMs = report.AgeMs + (long)time.GetElapsedTime(at).TotalMilliseconds }
-            : null;
+        get => _backups is var (report, at) ? report.After((long)time.GetElapsedTime(at).TotalMilliseconds) : null;
         set => _backups = value is null ? null : new(value, time.GetTimestamp());
     }
+
+    /// <summary>How many gaps this process has found in the log backup.</summary>
+    public int LogGaps { get; set; }
 
     /// <summary>The member that has last served this process's requests in place of the node, or null.</summary>
     public string? ServedBy

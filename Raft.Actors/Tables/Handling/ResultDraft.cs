@@ -39,6 +39,8 @@ internal sealed class ResultDraft(
             leader.NeedsLevel(FeatureLevel.Migrations);
         if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSameOnAllNodes)
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
+        if (leader.BatchUtcMs is { } utcMs)
+            result = result with { Cause = result.Cause with { Stamp = new(utcMs, default) } };
         return (result, thrown is CommandFailedException ? null : thrown);
     }
 

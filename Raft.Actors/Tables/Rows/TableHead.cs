@@ -51,9 +51,11 @@ internal readonly record struct TableRow(long Revision, ReadOnlyMemory<byte> Key
     /// <summary>The beginning of its key, for messages.</summary>
     public string KeyText => System.Text.Encoding.UTF8.GetString(Key.Span[..Math.Min(Key.Length, 100)]);
 
-    public static TableRow Of(Row row)
+    public static TableRow Of(Row row) => Read(row.Value);
+
+    public static TableRow Read(ReadOnlyMemory<byte> value)
     {
-        var from = new CompactReader(row.Value);
+        var from = new CompactReader(value);
         return new(from.Number(), from.Blob(), from.Blob());
     }
 

@@ -15,7 +15,10 @@ internal enum ResultOutcome : byte
 /// <summary>
 /// The payload of an entry in the log of a <see cref="RaftTableMachine"/>: all that a command has done.
 /// </summary>
-/// <param name="Cause">Why there is an entry. Its command is only a name, or the reason for a failure.</param>
+/// <param name="Cause">
+/// Why there is an entry. Its command is only a name, or the reason for a failure. Its stamp has the time of day for
+/// the log backup, unless the leader was older than 0.8.0 or no majority confirmed its clock.
+/// </param>
 /// <param name="Previous">
 /// The position of the result before it. Raft already guarantees that each node has applied the same ones, so this
 /// only stops a node whose log was edited.

@@ -5,6 +5,9 @@ namespace Raft.Actors.Machines;
 /// <summary>One entry of background work: it takes a step of one job, and removes expired receipts.</summary>
 internal sealed class TableChore(TableRelease release, TableTransaction tables, long clockMs)
 {
+    /// <summary>What the log calls it.</summary>
+    public const string Name = "background work on the tables";
+
     private const int MaxBytes = 256 << 10, MaxProblems = 8;
     private const long RetryMs = 10_000;
 

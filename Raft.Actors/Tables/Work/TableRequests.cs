@@ -36,7 +36,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 return ActivationRequest.Read(proposal) is { } order ? Activate(order) : null;
             case ((TableRequestKind.Chore or TableRequestKind.CleanUp) and var kind, _):
                 new TableChore(release, tables, clockMs).Run(mayGrow: kind == TableRequestKind.Chore);
-                return "background work on the tables";
+                return TableChore.Name;
             case (TableRequestKind.DropIndex, var name):
                 return DropIndex(IndexOf(name));
             case (TableRequestKind.RebuildIndex, var name):

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Raft.Actors.Client;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Client;
@@ -15,7 +16,7 @@ internal sealed class ExportVerb : ClientVerb
 {
     private readonly Argument<string?> _backup = new("BACKUP")
     {
-        Description = "A file that raft backup wrote. Without it, the tables come from --nodes",
+        Description = "A backup file, or a folder with a log backup. Without it, the tables come from --nodes",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -26,6 +27,13 @@ internal sealed class ExportVerb : ClientVerb
         Required = true,
     };
 
+    private readonly PointOption _at =
+        new("--at", "For a folder: a time with its zone, a position, or latest, which is the default");
+
+    private readonly PointOption _since =
+        new("--changes-since", "For a folder: add the table _changes, with all rows that were written from then on");
+
+    private readonly Option<string?> _history = PointOption.History();
     private readonly Consistency _consistency = new();
 
     public ExportVerb()
@@ -34,10 +42,13 @@ internal sealed class ExportVerb : ClientVerb
             "Write an application's tables to a plain SQLite file. They come from a backup, or from a running group or "
                 + "set, which needs the same right as a backup. --timeout is the longest time without progress.",
             "raft export --nodes https://shop/raft --group orders --output orders.db",
-            "raft export monday.raft --output monday.db")
+            "raft export monday.raft --output monday.db",
+            "raft export /backups --at 2027-01-31T14:02Z --output before.db   # from a log backup",
+            "raft export /backups --changes-since 2027-01-31T14:00Z --output changes.db")
     {
         Add(_backup);
-        Add(_output);
+        foreach (var option in new Option[] { _output, _at, _since, _history })
+            Add(option);
         _consistency.AddTo(this);
     }
 
@@ -58,6 +69,9 @@ internal sealed class ExportVerb : ClientVerb
             throw new UsageException($"{file}: already exists; use another name");
         if (backup is not null && (GivenNodes(line) is not null || _consistency.Query(line) != ""))
             throw new UsageException($"{backup} is the source, so leave out --nodes and --consistency");
+        if (!Directory.Exists(backup)
+            && (line.GetValue(_at) ?? line.GetValue(_since) ?? line.GetValue(_history)) is not null)
+            throw new UsageException("--at, --changes-since and --history need the folder of a log backup as BACKUP");
         return backup is null ? base.Prepare(line, cancel) : Task.FromResult<int?>(null);
     }
 
@@ -73,14 +87,17 @@ internal sealed class ExportVerb : ClientVerb
         try
         {
             using var export = new TableExport(file, text => WriteError(line, text), stop.Token);
-            if (backup is not null)
-                ReadFile(line, backup, export, stop.Token);
+            using var source = backup is null ? null
+                : Directory.Exists(backup) ? await RollForward(line, backup, export, stop.Token)
+                : BackupOptions.Open(backup);
+            if (source is not null)
+                ReadFile(line, source, export, stop.Token);
             else if (await Download(line, export, stop.Token) is { } refusal)
                 return Fail(line, refusal);
             Print(line, export.Publish());
             return ExitCode.Done;
         }
-        catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
+        catch (OperationCanceledException) when (stop.Token.IsCancellationRequested || backup is not null)
         {
             return ExitCode.Interrupted;
         }
@@ -96,10 +113,26 @@ internal sealed class ExportVerb : ClientVerb
             ? $"the backup is of the group {group}, and not of {wanted}"
             : null;
 
-    private void ReadFile(ParseResult line, string path, TableExport export, CancellationToken cancel)
+    private async Task<FileStream> RollForward(
+        ParseResult line, string path, TableExport export, CancellationToken cancel)
     {
-        using var file = BackupOptions.Open(path);
-        var group = line.GetValue(GroupOption);
+        var (at, since) = (_at.Of(line) ?? RestorePoint.Latest, _since.Of(line));
+        using var changes = since is null ? null : export.AddChanges();
+        var file = await HistoryFolder.With(
+            line, path,
+            folder => folder.BackupAt(
+                folder.Choose(line.GetValue(GroupOption), line.GetValue(_history)), at,
+                since is null ? null : (since, changes!.Add)),
+            ifStopped: null, cancel) ?? throw new OperationCanceledException();
+        changes?.Complete();
+        if (changes is not null)
+            WriteError(line, $"{ChangesTable.Name} has {changes.Rows} rows");
+        return file;
+    }
+
+    private void ReadFile(ParseResult line, FileStream file, TableExport export, CancellationToken cancel)
+    {
+        var (path, group) = (line.GetValue(_backup), line.GetValue(GroupOption));
         if (!SetBackup.Begins(file))
         {
             Read(0, file.Length, group);

@@ -12,7 +12,7 @@ internal sealed class BackupOptions
 
     private readonly Argument<string> _file = new("FILE")
     {
-        Description = "A file that raft backup wrote, or etcdctl snapshot save of etcd 3.4 to 3.7",
+        Description = "A backup file, a folder with a log backup, or a snapshot of etcd 3.4 to 3.7",
     };
 
     private readonly Option<bool> _skipHash = new("--skip-hash-check")
@@ -46,18 +46,18 @@ internal sealed class BackupOptions
 
     /// <summary>
     /// Opens the file, checks all of it, and then runs the function for its kind. The parts of a set are checked when
-    /// they are read.
+    /// they are read. A backup that was made from a folder takes the place of the file.
     /// </summary>
     /// <exception cref="UsageException">The file cannot be read, or it is damaged.</exception>
     public async Task<int> With(
         ParseResult line, Func<Backup, StepProgress, Task<int>> ofBackup,
-        Func<SetBackup, StepProgress, Task<int>> ofSet, Func<EtcdSnapshot, Task<int>> ofEtcd)
+        Func<SetBackup, StepProgress, Task<int>> ofSet, Func<EtcdSnapshot, Task<int>> ofEtcd, FileStream? made = null)
     {
         var error = line.InvocationConfiguration.Error;
         var progress = new StepProgress(text => error.WriteLine($"raft: {text}"));
         try
         {
-            await using var file = Open(FileOf(line));
+            await using var file = made ?? Open(FileOf(line));
             if (SetBackup.Begins(file))
                 return await ofSet(SetBackup.Open(file), progress);
             if (!BoltFile.Begins(file))

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Raft.Actors.Client;
@@ -27,12 +26,8 @@ internal sealed class RestoreVerb : Verb
         HelpName = "NODE=ADDRESS,…",
     };
 
-    private readonly Option<DateTimeOffset?> _at = new("--at")
-    {
-        Description = "No longer needed. Restored nodes with different times ignore each other",
-        HelpName = "TIME",
-        CustomParser = TimeOf,
-    };
+    private readonly PointOption _at = new("--at", "For a folder: a time with its zone, a position, or latest");
+    private readonly Option<string?> _history = PointOption.History();
 
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
@@ -56,6 +51,7 @@ internal sealed class RestoreVerb : Verb
             "raft restore monday.raft --config hocon/node-1.conf --data data",
             "raft restore monday.raft --config hocon/node-1.conf --data data --dry-run   # only says what it would do",
             "raft restore monday.raft --config hocon/node-1.conf --data data --alone   # a cluster of one",
+            "raft restore /backups --at 2027-01-31T14:02Z --config appsettings.json --group bank   # from a log backup",
             "raft restore bank.raft --config appsettings.json --group bank   # a group, or all shards of a set",
             "raft restore bank.raft --config appsettings.json --group bank --shards 1-6   # this host's part of a set",
             "raft restore bank.raft --nodes shop:8101/raft --group bank-5   # one shard, while the others serve",
@@ -63,21 +59,40 @@ internal sealed class RestoreVerb : Verb
     {
         _backup.AddTo(this);
         _offline.AddTo(this);
-        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _shards, _at })
+        foreach (var option in new Option[] { _json, _dryRun, _alone, _members, _shards, _at, _history })
             Add(option);
         _numbering.AddTo(this);
         _online.AddTo(this);
     }
 
-    protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
-        _online.IsAsked(line) && (_offline.AreGiven(line) || _numbering.AreGiven(line) || line.GetValue(_alone)
-            || line.GetValue(_members) is not null || line.GetValue(_shards) is not null)
-            ? throw new UsageException(
+    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    {
+        if (_online.IsAsked(line) && (_offline.AreGiven(line) || _numbering.AreGiven(line) || line.GetValue(_alone)
+            || line.GetValue(_members) is not null || line.GetValue(_shards) is not null))
+            throw new UsageException(
                 "--nodes is for running hosts. Only a restore on a stopped host has --config, --data, --members, "
-                + "--shards, --alone, --least-revision and --force")
-            : _backup.With(
-                line, (backup, progress) => Restore(line, backup, progress),
-                (set, progress) => Restore(line, set, progress), snapshot => Restore(line, snapshot));
+                + "--shards, --alone, --least-revision and --force");
+        var isFolder = Directory.Exists(_backup.FileOf(line));
+        if (LabelOf(line) is not null)
+            WriteError(line, "--at does NOT change what a single file restores. To restore that time, name the folder "
+                + "of the log backup instead");
+        var made = isFolder ? await RollForward(line, cancel) : null;
+        return isFolder && made is null ? ExitCode.Interrupted : await _backup.With(
+            line, (backup, progress) => Restore(line, backup, progress),
+            (set, progress) => Restore(line, set, progress), snapshot => Restore(line, snapshot), made);
+    }
+
+    private Task<FileStream?> RollForward(ParseResult line, CancellationToken cancel)
+    {
+        var at = _at.Of(line) ?? throw new UsageException(
+            $"{_backup.FileOf(line)} is a folder, so add --at with a time, a position or latest");
+        if (!_online.IsAsked(line))
+            _offline.Plan(line);                // a slip in the options must not show only after the long work
+        return HistoryFolder.With(
+            line, _backup.FileOf(line),
+            folder => folder.BackupAt(folder.Choose(_offline.GroupOf(line), line.GetValue(_history)), at),
+            ifStopped: null, cancel);
+    }
 
     private async Task<int> Restore(ParseResult line, SetBackup set, StepProgress progress)
     {
@@ -235,7 +250,7 @@ internal sealed class RestoreVerb : Verb
             : NewMembers.Of(node.Raft, expected, record.Snapshot.Configuration, line.GetValue(_alone));
         return RestorePlan.Of(
             group, record, OfflineNode.NewDisk(node.Raft), members, DateTimeOffset.UtcNow,
-            clock => _numbering.RefuseClock(line, clock), line.GetValue(_at), _numbering.Of(line, node));
+            clock => _numbering.RefuseClock(line, clock), LabelOf(line), _numbering.Of(line, node));
     }
 
     private void Print(ParseResult line, RestoreReport report)
@@ -263,14 +278,18 @@ internal sealed class RestoreVerb : Verb
         return ExitCode.Done;
     }
 
-    private static DateTimeOffset? TimeOf(ArgumentResult argument)
+    /// <summary>With a file, <c>--at</c> only labels the restore: nodes with other labels ignore each other.</summary>
+    private DateTimeOffset? LabelOf(ParseResult line)
     {
-        var text = argument.Tokens[0].Value;
+        if (line.GetValue(_at) is not { } text || Directory.Exists(_backup.FileOf(line)))
+            return null;
         const DateTimeStyles utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
         if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, utc, out var time))
-            argument.AddError($"--at {text}: must be a time in UTC, such as 2026-02-02T11:30:00");
-        else if (time.Year < 2026 || time > DateTimeOffset.UtcNow.AddDays(1))
-            argument.AddError($"--at {text}: must be the time of this restore");
-        return time;
+            throw new UsageException(
+                $"--at {text}: must be a time in UTC, such as 2026-02-02T11:30:00. To choose a moment, name the folder "
+                + "of the log backup");
+        return time.Year < 2026 || time > DateTimeOffset.UtcNow.AddDays(1)
+            ? throw new UsageException($"--at {text}: must be the time of this restore")
+            : time;
     }
 }

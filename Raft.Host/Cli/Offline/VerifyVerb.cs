@@ -17,19 +17,33 @@ internal sealed class VerifyVerb : Verb
     private readonly BackupOptions _backup = new() { IsStrict = true };
     private readonly Option<bool> _json = new("--json") { Description = "Print the result in JSON" };
 
+    private readonly Option<string?> _group = new("--group")
+    {
+        Description = "For a folder: only this group, set or shard",
+        HelpName = "NAME",
+    };
+
     public VerifyVerb()
         : base(
             "verify",
             "Check a backup or a snapshot of etcd, without restoring it. It reads the whole file, and needs no node. "
-                + "The exit code is 2 if the file is damaged.",
+                + "For a folder with a log backup, it lists the times that can be restored, and proves that each "
+                + "backup with its log gives the next one. The exit code is 2 if a file is damaged.",
             "raft verify monday.raft   # prints: monday.raft is a valid backup: 3 keys of 12 bytes …",
-            "raft verify etcd.db --json")
+            "raft verify /backups", "raft verify etcd.db --json")
     {
         _backup.AddTo(this);
         Add(_json);
+        Add(_group);
     }
 
-    protected override Task<int> Run(ParseResult line, CancellationToken cancel) => _backup.With(
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
+        !Directory.Exists(_backup.FileOf(line)) ? VerifyFile(line) : HistoryFolder.With(
+            line, _backup.FileOf(line),
+            folder => Task.FromResult(new FolderReport(line, folder, line.GetValue(_json)).Run(line.GetValue(_group))),
+            ExitCode.Interrupted, cancel);
+
+    private Task<int> VerifyFile(ParseResult line) => _backup.With(
         line,
         (backup, progress) => BackupContents.OfStore(backup, progress) is { } store
             ? Print(line, "raft", "backup", store, backup.Snapshot)

@@ -52,6 +52,13 @@ internal sealed class TableExport : IDisposable
         }
     }
 
+    /// <summary>Adds the table of changes. It must come first, to get its name.</summary>
+    public ChangesTable AddChanges()
+    {
+        _names.Take(ChangesTable.Name);
+        return new(_database);
+    }
+
     /// <summary>Adds the rows of a backup.</summary>
     /// <param name="backup">The backup, from its first byte.</param>
     /// <param name="misfit">Says why a backup is not the one that was asked for, or returns null.</param>

@@ -68,20 +68,24 @@ internal sealed class WallClock(INodeState node, INodeEffects effects, TurnObser
         _peers[received.From] = mayBeLate ? (known.OffsetMs, since, now) : (offset, null, now);
     }
 
-    /// <summary>This node's time in Unix milliseconds; or null and a warning, if no majority agrees.</summary>
+    /// <summary>This node's time in Unix milliseconds if a majority agrees; otherwise null.</summary>
+    public long? Confirmed() => effects.UtcNow.ToUnixTimeMilliseconds() is > 0 and var own
+        && own - NowMs is var offset && IsConfirmed(offset, offset) ? own : null;
+
+    /// <summary>The same, with a warning if no majority agrees.</summary>
     /// <param name="isForCommand">
     /// Whether a command needs the time. If not, the warning comes only when the disagreement has lasted for some
     /// seconds.
     /// </param>
     public long? Agreed(bool isForCommand)
     {
-        var (own, now) = (effects.UtcNow.ToUnixTimeMilliseconds(), NowMs);
-        if (own > 0 && IsConfirmed(own - now, own - now))
+        if (Confirmed() is { } own)
         {
             _doubtedAtMs = null;
             return own;
         }
 
+        var now = NowMs;
         _doubtedAtMs ??= now;
         if ((isForCommand || now - _doubtedAtMs > ToleranceMs) && _warnings.Allows(this))
             observer.Warns(

@@ -23,6 +23,8 @@ internal sealed class BatchRehearsal(
 
     public long SpareBytes { get; private set; }
 
+    public long? BatchUtcMs { get; private set; }
+
     bool ILeaderInputs.Records => _ahead!.LibraryLevel >= FeatureLevel.Records;
 
     int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
@@ -59,6 +61,7 @@ internal sealed class BatchRehearsal(
             Run(node.Ledger.Log[_ahead.AppliedIndex + 1], isInLog: true);
         var entries = new LogEntry[batch.Count];
         SpareBytes = node.Settings.Consensus.MaxBatchBytes;
+        BatchUtcMs = machine.WritesResults ? node.WallClock.Confirmed() : null;
         TimeSpan? until = machine.WritesResults ? node.Now + LongestBatch : null;
         for (var i = 0; i < entries.Length; i++)
         {

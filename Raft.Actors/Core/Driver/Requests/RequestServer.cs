@@ -157,6 +157,7 @@ internal sealed class RequestServer(
             case GetStatus:
                 caller.Answer(NodeReport.Status(node, effects.Symptoms) with { Backups = effects.Backups });
                 break;
+            case ReadLog { Stored: not null } copy: snapshots.Archive.Backup.Serve(copy, caller); break;
             case ReadLog read: caller.Answer(NodeReport.Page(node, read)); break;
             case GetStateHash get: caller.Answer(NodeReport.Hash(node, get, restorer.IsBusy)); break;
             default:

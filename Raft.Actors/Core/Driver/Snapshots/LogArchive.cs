@@ -7,12 +7,15 @@ namespace Raft.Actors.Driver;
 /// Keeps log entries from before the latest snapshot on disk. A follower that was away can then catch up from them,
 /// which is cheaper than transferring a large state. Every node keeps an archive, because it may be the next leader.
 /// Safety does not depend on it, so it is not synced: if it is lost or damaged, the follower gets a snapshot.
+/// It is also the buffer of a log backup.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="thread">Its thread.</param>
 /// <param name="store">The files, or null if the node has no folder for them.</param>
+/// <param name="images">Knows the free disk space.</param>
 /// <param name="warnings">Gets the failures.</param>
-internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveStore? store, DiskWarnings warnings)
+internal sealed class LogArchive(
+    INodeState node, INodeThread thread, IArchiveStore? store, IImageStore images, DiskWarnings warnings)
 {
     /// <summary>The most files.</summary>
     public const int MostParts = 32_768;
@@ -27,6 +30,9 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
 
     /// <summary>What the archive has.</summary>
     public ArchivedLog Log { get; } = new(node.Ledger.Log);
+
+    /// <summary>What a log backup gets from this node, and still needs.</summary>
+    public LogBackupSource Backup => field ??= new(node, images, Log, Read);
 
     private ArchiveFiles Files => new(store!, node.Ledger.Bootstrap!.Incarnation, node.Ledger.Epoch ?? 0);
 
@@ -61,8 +67,11 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
         if (Log.Parts is [var first, ..] && first.After < earlier)
             Log.Parts = [];
         var wanted = (long)(stateBytes * node.Settings.ArchiveShare);
-        var added = wanted < node.Settings.ArchivePartBytes ? null : Split(index, earlier);
-        var kept = added is null ? [] : Trim([.. Log.Parts, .. added.Keys], wanted, stateBytes * MostStates, needed);
+        var isWorthIt = wanted >= node.Settings.ArchivePartBytes;
+        var added = isWorthIt || Backup.IsWaiting ? Split(index, earlier) : null;
+        List<ArchivePart> all = added is null ? [] : [.. Log.Parts, .. added.Keys];
+        var forFollowers = isWorthIt ? CountToKeep(all, wanted, stateBytes * MostStates, needed) : 0;
+        var kept = all[^Math.Min(MostParts, Math.Max(forFollowers, Backup.CountToKeep(all)))..];
         Log.Parts = [.. kept.Where(part => !added!.ContainsKey(part))];
         var (files, fresh, failure) = (Files, kept[Log.Parts.Count..], default(Exception));
         return (() => failure = Try(Write), Written);
@@ -87,20 +96,18 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     {
         for (var i = 0; i < parts.Count; i++)
         {
-            if (_reading.Add(parts[i]))
-                Read(parts[i]);
+            if (parts[i] is var part && _reading.Add(part))
+                Read(part, entries => _reading.Remove(part) && entries is not null ? new ArchiveRead(entries) : null);
         }
     }
 
-    private void Read(ArchivePart part)
+    /// <summary>Reads a part in the background. The next step gets null if that fails.</summary>
+    private void Read(ArchivePart part, Func<EntryLog?, Signal?> next)
     {
         var (files, entries) = (Files, default(EntryLog));
         thread.Background(() => entries = files.Read(part), failure =>
         {
-            _reading.Remove(part);
-            if (failure is null)
-                return new ArchiveRead(entries!);
-            if (Log.Parts.Contains(part))       // otherwise a snapshot has deleted it
+            if (failure is not null && Log.Parts.Contains(part))    // otherwise a snapshot has deleted it
             {
                 Log.Parts = [.. Log.Parts.Where(later => later.After >= part.Last)];
                 warnings.Warn(
@@ -108,7 +115,7 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
                     + "gets a snapshot instead. Check the disk", failure);
             }
 
-            return null;
+            return next(entries);
         });
     }
 
@@ -134,13 +141,13 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
     }
 
     /// <summary>
-    /// Chooses the parts to keep: the newest ones up to the wanted size, and older ones that a follower still needs, up
+    /// Counts the parts to keep: the newest ones up to the wanted size, and older ones that a follower still needs, up
     /// to the maximum size.
     /// </summary>
-    private static List<ArchivePart> Trim(List<ArchivePart> parts, long wanted, long most, IEnumerable<long> needed)
+    private static int CountToKeep(List<ArchivePart> parts, long wanted, long most, IEnumerable<long> needed)
     {
         var (from, bytes, waiting) = (parts.Count, 0L, needed.ToList());
-        for (var i = parts.Count - 1; i >= 0 && parts.Count - i <= MostParts && bytes < most; i--)
+        for (var i = parts.Count - 1; i >= 0 && bytes < most; i--)
         {
             var part = parts[i];
             if (bytes < wanted || waiting.Exists(index => index >= part.After && index < part.Last))
@@ -148,7 +155,7 @@ internal sealed class LogArchive(INodeState node, INodeThread thread, IArchiveSt
             bytes += part.Bytes;
         }
 
-        return parts[from..];
+        return parts.Count - from;
     }
 
     private static Exception? Try(Action work)

@@ -57,7 +57,7 @@ internal sealed class SnapshotManager
         _callers = new SnapshotCallers(node, () => Latest, Whole);
         _detached = new DetachedBackups(node, thread, images, _numbers, Kept, _callers);
         _health = new SnapshotHealth(node, images, Kept, _pace, _changes, Whole, _installer);
-        Archive = new LogArchive(node, thread, archive, _warnings);
+        Archive = new LogArchive(node, thread, archive, images, _warnings);
     }
 
     /// <summary>The durable snapshots.</summary>

@@ -60,6 +60,7 @@ internal enum ProblemCode
     KeysUnusable,
     BackupFailing,
     BackupOverdue,
+    BackupGap,
     ClockDiffers,
     TimeAhead,
 }

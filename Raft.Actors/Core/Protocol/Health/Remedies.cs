@@ -181,6 +181,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.BackupOverdue => (
             "Cure the other problems first. Without any, a backup hangs, or takes too long for raft.backup.every: "
             + "check its folder or its target.", null),
+        ProblemCode.BackupGap => (
+            "A full backup follows by itself, and ends this problem. The times within the gap cannot be restored. If "
+            + "it happens again, check the speed of the folder or the target, and that all members share it.", null),
         ProblemCode.ClockDiffers => ("Correct the clock of that machine, for example with NTP.", null),
         ProblemCode.TimeAhead => (
             "A clock was ahead. If all clocks are right now, bring the stored time back:", "clock --reset"),

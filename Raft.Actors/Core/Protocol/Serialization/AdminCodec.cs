@@ -13,7 +13,7 @@ internal static class AdminCodec
             "MR", (to, order) => WriteNode(to, order.Node),
             from => new ResetState(ReadNode(from) ?? throw new WireException("the node's name is missing"))),
         Format.Message<GetBackup>("MB", (_, _) => { }, _ => GetBackup.Instance),
-        Format.Message<ReadLog>("ML", (to, read) => to.Numbers(read.From, read.Count), ReadReadLog),
+        Format.Message<ReadLog>("ML", Write, ReadReadLog),
         Format.Message<LogPage>("MP", Write, ReadPage),
         Format.Message<GetStateHash>("MG", (to, get) => to.Number(1, get.Index), ReadGetHash),
         Format.Message<StateHash>("MX", Write, ReadHash),
@@ -83,11 +83,17 @@ internal static class AdminCodec
         return node;
     }
 
+    private static void Write(WireWriter to, ReadLog read) => to.Numbers(
+        read.From, read.Count, read.Stored is null ? 0 : 1, read.Stored?.History ?? 0, read.Stored?.Index ?? 0);
+
     private static ReadLog ReadReadLog(WireReader from)
     {
-        Span<long> numbers = stackalloc long[3];
+        Span<long> numbers = stackalloc long[6];
         from.Numbers(numbers);
-        return new ReadLog(numbers[1], (int)Math.Clamp(numbers[2], 0, ReadLog.MaxCount));
+        return new ReadLog(numbers[1], (int)Math.Clamp(numbers[2], 0, ReadLog.MaxCount))
+        {
+            Stored = numbers[3] == 0 ? null : new(numbers[4], numbers[5]),
+        };
     }
 
     private static void Write(WireWriter to, LogPage page)
@@ -96,12 +102,18 @@ internal static class AdminCodec
         to.Number(2, page.LastIndex);
         to.Number(3, page.CommitIndex);
         LogCodec.Write(to, 4, page.Entries);
+        if (page.Applied is not { } applied)
+            return;
+        var start = to.Open(5);
+        to.Numbers(applied.History, applied.Position, (long)applied.StateHash, applied.UtcMs);
+        to.Close(start);
     }
 
     private static LogPage ReadPage(WireReader from)
     {
         long first = 0, last = 0, commit = 0;
         List<LogEntry> entries = [];
+        AppliedLog? applied = null;
         while (from.Next())
         {
             switch (from.Field)
@@ -110,11 +122,19 @@ internal static class AdminCodec
                 case 2: last = from.Number(); break;
                 case 3: commit = from.Number(); break;
                 case 4: entries.Add(LogCodec.ReadEntry(from.Message())); break;
+                case 5: applied = ReadApplied(from.Message()); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new LogPage(first, last, commit, entries);
+        return new LogPage(first, last, commit, entries) { Applied = applied };
+    }
+
+    private static AppliedLog ReadApplied(WireReader from)
+    {
+        Span<long> numbers = stackalloc long[5];
+        from.Numbers(numbers);
+        return new(numbers[1], numbers[2], (ulong)numbers[3], numbers[4]);
     }
 
     private static GetStateHash ReadGetHash(WireReader from)

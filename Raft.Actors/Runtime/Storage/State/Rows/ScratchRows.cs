@@ -1,7 +1,7 @@
 namespace Raft.Actors.Storage.State;
 
 /// <summary>
-/// Rows for a rehearsal, which nobody keeps. They move to a folder of their own as they grow, or stay in memory if
+/// Rows that nobody keeps, as in a dry run. They move to a folder of their own as they grow, or stay in memory if
 /// there is no place for one.
 /// </summary>
 internal sealed class ScratchRows<THead> : IDisposable
@@ -24,6 +24,8 @@ internal sealed class ScratchRows<THead> : IDisposable
 
     public RowView<THead> View => _rows.Rows.View;
 
+    public ref THead Head => ref _rows.Rows.Head;
+
     /// <summary>Deletes the rows that a crash has left in a folder.</summary>
     public static void Delete(string parent)
     {
@@ -34,22 +36,31 @@ internal sealed class ScratchRows<THead> : IDisposable
     /// <summary>Adds a row whose key is new.</summary>
     public void Add(Row row) => _rows.Rows.Put(row);
 
-    /// <summary>Adds, replaces or deletes a row.</summary>
-    public void Put(Row row)
+    /// <summary>Replaces all rows by those of a whole image.</summary>
+    public void Restore(Stream image) => _rows.Restore(image, ++_commits);
+
+    public Machines.IMachineImage Capture() => _rows.Capture();
+
+    /// <summary>Adds, replaces or deletes a row, and returns the one that was there.</summary>
+    public Row? Put(Row row)
     {
         var old = View.Find(row);
         if (!row.IsDeleted)
             _rows.Rows.Put(row, old);
         else if (old is not null)
             _rows.Rows.Remove(old);
+        return old;
     }
 
     /// <summary>Frees the memory if there are enough changes.</summary>
     public void Spill()
     {
         if (_rows.UncommittedBytes > MostInMemory)
-            _rows.CaptureChanges(++_commits)!.Commit();
+            Save();
     }
+
+    /// <summary>Frees the memory now.</summary>
+    public void Save() => _rows.CaptureChanges(++_commits)?.Commit();
 
     public void Dispose()
     {

@@ -1,0 +1,121 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>
+/// The log backup within a <see cref="BackupActor"/>, on whose thread it runs. It has a schedule of its own, and asks
+/// for a full backup whenever its files do not begin at one.
+/// </summary>
+/// <remarks>
+/// A new writer continues where its folder ends, so each folder is complete by itself, even after its volume was
+/// replaced. Only for an application's target does it rely on what the last writer has told the members.
+/// </remarks>
+internal sealed class LogBackup(
+    RaftGroup group, BackupDestination destination, BackupSchedule schedule, IActorRef self, ILoggingAdapter log)
+{
+    private readonly MemberCalls _calls = new(self);
+    private readonly int _shards = group.Link.Shard?.Count ?? 1;
+
+    // Null unless this process has stored the last file.
+    private (LogEnds Ends, string Path)? _own;
+    private IReadOnlyList<LogCursor>? _heard, _backup;
+    private bool _hasFailed;
+
+    public BackupSchedule Schedule => schedule;
+
+    public bool NeedsBackup => _own?.Ends.NeedsBackup == true;
+
+    public BackupReport Report(TimeSpan now) =>
+        schedule.Report(now) with { Ends = destination.IsFolder ? null : _own?.Ends.Safe ?? _heard };
+
+    public IEnumerable<Symptom> Symptoms(TimeSpan now) => _own?.Ends.Gaps is [_, ..] gaps
+        ? schedule.Symptoms(now).Append(new(
+            ProblemCode.BackupGap, group.Settings.Node,
+            $"The log backup of {NamesOf(gaps)} has a gap, so later writes are not protected yet."))
+        : schedule.Symptoms(now);
+
+    public void Hear(NodeId member, BackupReport? report, TimeSpan now)
+    {
+        var before = schedule.Report(now).LastUnixMs;
+        schedule.Hear(member, report);
+        if (schedule.Report(now).LastUnixMs != before)
+            (_own, _heard, _backup) = (null, report?.Ends, null);
+    }
+
+    public void Answered(ClientReturn answer) => _calls.Answered(answer);
+
+    /// <summary>This process has stored a full backup.</summary>
+    public void BackedUp(IReadOnlyList<LogCursor> backup)
+    {
+        _backup = backup;
+        _own?.Ends.BackedUp(backup);
+    }
+
+    /// <summary>Writes the next file. The actor then gets a <see cref="Written"/> for <see cref="End"/>.</summary>
+    public async Task Write(NodeId leader, DateTimeOffset time, CancellationToken stop)
+    {
+        // A folder shows its full backups by itself, and may have lost one.
+        (var own, var heard, _backup) = (_own, _heard, destination.IsFolder ? null : _backup);
+        var stored = own is { } known ? CursorsOf(known.Ends) : null;
+        var (written, failure) = await destination.Try(
+            async cancel =>
+            {
+                var ends = await destination.InBackground(() =>
+                    own is { } last && (!destination.IsFolder || File.Exists(last.Path)) ? last.Ends
+                    : destination.IsFolder ? destination.Folder.EndsOfLog(_shards)
+                    : LogEnds.From(heard, _shards)).ConfigureAwait(false);
+                var (file, path, lack) = await new LogWriter(group, destination, _calls)
+                    .Write(ends == own?.Ends ? stored! : CursorsOf(ends), leader, time, cancel).ConfigureAwait(false);
+                return new Written(lack) { Stored = (ends, file, path) };
+            },
+            stop).ConfigureAwait(false);
+        self.Tell(written ?? new Written(failure), ActorRefs.NoSender);
+    }
+
+    public void End(Written written, TimeSpan now)
+    {
+        if (written.Stored is var (ends, file, path))
+            Note(ends, file, path);
+        if (written.Failure is not { } reason)
+            schedule.Succeeded(now);
+        else
+            schedule.Failed(now, reason);
+        if (written.Failure is not null && !_hasFailed)
+            log.Warning(
+                "The log backup of {0} has failed: {1}. Remove the cause; another try follows", destination.Name,
+                written.Failure.TrimEnd('.'));
+        else if (written.Failure is null && _hasFailed)
+            log.Info("The log backup of {0} works again", destination.Name);
+        _hasFailed = written.Failure is not null;
+    }
+
+    private void Note(LogEnds ends, LogFile file, string path)
+    {
+        var gaps = ends.Stored(file);
+        ends.BackedUp(_backup ?? []);           // it may have ended while the folder was read
+        _own = (ends, path);
+        if (gaps.Count == 0)
+            return;
+        group.Link.Health.LogGaps += gaps.Count;
+        log.Warning(
+            "The log backup of {0} has a gap before {1}, because no member has those entries any more. The times "
+            + "within it cannot be restored. A full backup protects the later ones",
+            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(path));
+    }
+
+    private LogCursor[] CursorsOf(LogEnds ends) => [.. Enumerable.Range(0, _shards).Select(shard => ends[shard])];
+
+    private string NamesOf(IEnumerable<int> shards) => group.Link.Shard is { } first
+        ? ShardPlace.Names(shards.Select(index => new ShardPlace(first.Name, index, first.Count)))
+        : group.Name;
+
+    /// <summary>The end of a try. A file can be stored although it lacks a shard.</summary>
+    internal sealed record Written(string? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    {
+        public (LogEnds Ends, LogFile File, string Path)? Stored { get; init; }
+    }
+}

@@ -1,0 +1,78 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>
+/// How far the log backup of each shard has come, and whether it begins at a full backup. A writer learns that in the
+/// same way from the files that it stores, and from those that it finds in its folder.
+/// </summary>
+/// <param name="shards">The number of shards, or 1 for a single group.</param>
+internal sealed class LogEnds(int shards)
+{
+    private readonly Run[] _runs = new Run[shards];
+    private readonly LogCursor[] _backups = new LogCursor[shards];
+
+    /// <summary>Whether the latest entries of a shard are of no use without a new full backup.</summary>
+    public bool NeedsBackup => Enumerable.Range(0, shards).Any(shard => !HasBackup(shard));
+
+    /// <summary>The shards for which a gap is the reason, and not a new history.</summary>
+    public List<int> Gaps => [.. Enumerable.Range(0, shards).Where(at => _runs[at].FollowsGap && !HasBackup(at))];
+
+    /// <summary>The ends that another writer can continue without a full backup.</summary>
+    public LogCursor[] Safe => [.. Enumerable.Range(0, shards).Select(at => HasBackup(at) ? this[at] : default)];
+
+    /// <summary>The entry after which the next file of a shard begins.</summary>
+    public LogCursor this[int shard] => _runs[shard].End is { History: not 0 } end ? end : _backups[shard];
+
+    /// <summary>Continues from the <see cref="Safe"/> ends of another writer.</summary>
+    public static LogEnds From(IReadOnlyList<LogCursor>? safe, int shards)
+    {
+        var ends = new LogEnds(shards);
+        ends.BackedUp(safe ?? []);
+        return ends;
+    }
+
+    /// <summary>Continues from the files of a folder, each kind in the order of their names.</summary>
+    public static LogEnds From(IEnumerable<LogFile> logs, IEnumerable<BackupFile> backups, int shards)
+    {
+        var ends = new LogEnds(shards);
+        foreach (var log in logs.Where(log => Math.Max(1, log.Shards) == shards))
+            ends.Stored(log);
+        foreach (var backup in backups)
+            ends.BackedUp([.. backup.Records.Select(StoredBackup.CursorOf)]);
+        return ends;
+    }
+
+    /// <summary>Takes note of a file that is durable. Returns the sections that follow a gap.</summary>
+    public List<LogSection> Stored(LogFile file)
+    {
+        List<LogSection> gaps = [];
+        foreach (var section in file.Sections)
+        {
+            var (before, run) = (this[section.Shard], _runs[section.Shard]);
+            var isSameHistory = section.History == before.History;
+            var isGap = isSameHistory && section.After > before.Index;
+            _runs[section.Shard] = isSameHistory && !isGap && run.End.History != 0
+                ? run with { End = before with { Index = Math.Max(before.Index, section.Last) } }
+                : new(section.After, new(section.History, section.Last), isGap);
+            if (isGap)
+                gaps.Add(section);
+        }
+
+        return gaps;
+    }
+
+    /// <summary>Takes note of a full backup that is durable, with its last entry in each shard.</summary>
+    public void BackedUp(IReadOnlyList<LogCursor> backup)
+    {
+        for (var shard = 0; backup.Count == shards && shard < shards; shard++)
+            _backups[shard] = backup[shard];
+    }
+
+    private bool HasBackup(int shard) => _runs[shard] is var run && (run.End.History == 0
+        || (_backups[shard].History == run.End.History && _backups[shard].Index >= run.After));
+
+    /// <summary>The latest entries without a gap.</summary>
+    private readonly record struct Run(long After, LogCursor End, bool FollowsGap);
+}

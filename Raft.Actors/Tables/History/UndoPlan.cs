@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using System.Text;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>A command that an operator wants to take back.</summary>
+/// <param name="Position">Its position.</param>
+/// <param name="UtcMs">Its time of day, or 0.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="Rows">The rows that it has written.</param>
+/// <param name="Work">See <see cref="LoggedCommand.Work"/>. No correction changes those.</param>
+internal sealed record UndoStep(
+    long Position, long UtcMs, string Name, ImmutableArray<LoggedRow> Rows, ImmutableArray<string> Work)
+{
+    /// <summary>Why it cannot be taken back, or null.</summary>
+    public string? Obstacle { get; init; }
+
+    public override string ToString() =>
+        $"{Name} at position {Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
+
+    public static UndoStep Read(ReadOnlyMemory<byte> bytes)
+    {
+        var from = new CompactReader(bytes);
+        return new(
+            from.Number(), from.Number(), from.Text(),
+            from.List((ref rest) => new LoggedRow(rest.Blob(), ReadRow(rest.Blob()), ReadRow(rest.Blob()))),
+            from.Texts());
+
+        static TableRow? ReadRow(ReadOnlyMemory<byte> row) => row.IsEmpty ? null : TableRow.Read(row);
+    }
+
+    public ReadOnlyMemory<byte> Write() => new CompactWriter().Number(Position).Number(UtcMs).Text(Name)
+        .List(Rows, (to, row) => to.Blob(row.Name.Span).Blob((row.Before?.Write() ?? default).Span)
+            .Blob((row.After?.Write() ?? default).Span))
+        .Texts(Work).Written;
+}
+
+/// <summary>
+/// Decides which of the chosen commands of one shard can be taken back. It goes through them backwards, and takes each
+/// back as a whole, unless a later write that stays has touched one of its rows. Comparing values would not do: a later
+/// command may have stored the same value on purpose.
+/// </summary>
+/// <param name="scratch">A folder for what does not fit into memory, or null.</param>
+internal sealed class UndoPlan(string? scratch) : IDisposable
+{
+    // Meta has the chosen commands by their number. Data has each of their rows, with the last write that stays.
+    private readonly ScratchRows<TableHead> _notes = new(scratch is null ? null : Path.Combine(scratch, "undo"));
+    private (long Position, string What) _border;
+
+    /// <summary>The number of chosen commands.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>Takes the next result of the log, from the first chosen one up to its end.</summary>
+    public void Add(LoggedCommand command, bool isChosen)
+    {
+        var (before, after) = (command.Before.Catalog, command.After.Catalog);
+        if (after.Version != before.Version)
+            _border = (command.Position, $"version {after.Version} was activated");
+        else if (after.CompleteVersion != before.CompleteVersion)
+            _border = (command.Position, $"the migrations and fills of version {after.CompleteVersion} ended");
+        var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
+        if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
+        {
+            step = step with { Rows = [.. command.Rows], Work = [.. command.Work] };
+            _notes.Add(Row.Key(TableHead.Meta, default, ++Count).With(step.Write()));
+            foreach (var key in command.Rows.Select(KeyOf).Where(key => _notes.View.Find(key) is null))
+                _notes.Add(key.With(default));
+        }
+        else
+            Keep(step, command.Rows);
+        _notes.Spill();
+    }
+
+    /// <summary>The chosen commands, the latest first. Enumerate them once, after the end of the log.</summary>
+    /// <param name="tables">The tables at that end.</param>
+    public IEnumerable<UndoStep> Steps(StoredTables tables)
+    {
+        for (var number = Count; number > 0; number--)
+        {
+            var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
+            var obstacle = step.Position < _border.Position && !step.Rows.IsEmpty
+                ? $"{_border.What} after it, at position {_border.Position}"
+                : step.Rows.Select(row => LaterWrite(row, step.Position, tables)).OfType<string>().FirstOrDefault();
+            if (obstacle is not null)
+                Keep(step, step.Rows);
+            _notes.Spill();
+            yield return step with { Obstacle = obstacle };
+        }
+    }
+
+    public void Dispose() => _notes.Dispose();
+
+    /// <summary>A copy, because the name shares its bytes with the log.</summary>
+    private static Row KeyOf(LoggedRow row) => Row.Key(TableHead.Data, row.Name.ToArray());
+
+    /// <summary>Notes a write that stays, for those of its rows that a chosen command has written.</summary>
+    private void Keep(UndoStep write, IEnumerable<LoggedRow> rows)
+    {
+        foreach (var key in rows.Select(KeyOf))
+        {
+            if (_notes.View.Find(key) is { } known && !(LastWriteOf(known)?.Position > write.Position))
+                _notes.Put(key.With((write with { Rows = [], Work = [] }).Write()));
+        }
+    }
+
+    private static UndoStep? LastWriteOf(Row note) => note.Value.IsEmpty ? null : UndoStep.Read(note.Value);
+
+    private string? LaterWrite(LoggedRow row, long position, StoredTables tables) =>
+        LastWriteOf(_notes.View.Find(KeyOf(row))!) is { } later && later.Position > position
+            ? $"{later} has written {tables.Of(row.Name)!.Stored.Name} "
+                + $"{Correction.Quote(Encoding.UTF8.GetString(row.Key.Span))} since, and stays"
+            : null;
+}

@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Raft.Actors.Machines;
+using Raft.Host.Api;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft verify FOLDER</c>: lists what each history can restore, and checks all its files.</summary>
+internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool asJson)
+{
+    // After the restore of one shard, two histories of a set share all the others.
+    private readonly Dictionary<long, (int Proved, string? Problem)> _checked = [];
+
+    private TextWriter Output => asJson ? TextWriter.Null : line.InvocationConfiguration.Output;
+
+    public int Run(string? group)
+    {
+        var histories = folder.HistoriesOf(group).Select(Describe).ToList();
+        var damaged = folder.Listing.Damaged.ToList();
+        var isValid = damaged.Count == 0 && histories.TrueForAll(one => one["problems"]!.AsArray().Count == 0);
+        if (asJson)
+            line.InvocationConfiguration.Output.WriteLine(new JsonObject
+            {
+                ["valid"] = isValid,
+                ["histories"] = new JsonArray([.. histories]),
+                ["damaged"] = ArrayOf(damaged),
+            }.ToJsonString());
+        Output.WriteLine(isValid ? "all files are valid" : "the folder is NOT valid: see above");
+        return isValid ? ExitCode.Done : ExitCode.Usage;
+    }
+
+    private static JsonArray ArrayOf(IEnumerable<string> texts) => new([.. texts.Select(one => JsonValue.Create(one))]);
+
+    private static string PositionsOf(ShardHistory shard) => string.Join(" and ", shard.Spans.Select(span =>
+        $"{shard.PositionAt(span.Backups[0].Index)} to {shard.PositionAt(span.Last)}"));
+
+    private JsonObject Describe(GroupHistory history)
+    {
+        Output.WriteLine($"{history.Name}, history {history.Id}, can restore {history.TimesInWords}");
+        List<string> problems = [];
+        foreach (var (id, shard) in history.Ids.Zip(history.Shards))
+        {
+            if (!_checked.TryGetValue(id, out var result))
+                result = _checked[id] = Check(shard);
+            Output.WriteLine(
+                $"  {shard.Name}: positions {PositionsOf(shard)}; {shard.Spans.Sum(span => span.Backups.Count)} full "
+                + $"backups, of which {result.Proved} follow from the one before and its log");
+            foreach (var (before, after) in shard.Spans.Zip(shard.Spans.Skip(1)))
+                Output.WriteLine(
+                    $"  {shard.Name}: a gap from position {shard.PositionAt(before.Last + 1)} up to "
+                    + after.Backups[0].File);
+            if (result.Problem is { } problem)
+                problems.Add(problem);
+        }
+
+        problems.ForEach(problem => Output.WriteLine($"  PROBLEM: {problem}"));
+        return new()
+        {
+            ["group"] = history.Name,
+            ["history"] = history.Id,
+            ["times"] = new JsonArray(
+            [
+                .. history.Times.Select(range => new JsonObject
+                {
+                    ["from"] = DateTimeOffset.FromUnixTimeMilliseconds(range.FromMs).UtcDateTime,
+                    ["to"] = DateTimeOffset.FromUnixTimeMilliseconds(range.ToMs).UtcDateTime,
+                }),
+            ]),
+            ["problems"] = ArrayOf(problems),
+        };
+    }
+
+    private (int Proved, string? Problem) Check(ShardHistory shard)
+    {
+        try
+        {
+            return (HistoryCheck.Run(shard, folder.Files), null);
+        }
+        catch (InvalidDataException wrong)
+        {
+            return (0, wrong.Message);
+        }
+    }
+}

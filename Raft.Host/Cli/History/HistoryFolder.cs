@@ -1,0 +1,147 @@
+using System.CommandLine;
+using Raft.Actors.Client;
+using Raft.Actors.Machines;
+using Raft.Actors.Security;
+using Raft.Actors.Storage;
+using Raft.Host.Configuration;
+using Raft.Host.Migration;
+using Raft.Host.Nodes;
+
+namespace Raft.Host.Cli;
+
+/// <summary>
+/// A folder of backups and log files, while a command works on it. It only reads that folder. Its own files are in the
+/// temporary folder, and Ctrl-C deletes them too.
+/// </summary>
+internal sealed class HistoryFolder
+{
+    private const int MostShownDamage = 10;
+
+    private readonly ParseResult _line;
+    private readonly StepProgress _progress;
+    private readonly CancellationToken _cancel;
+
+    private HistoryFolder(ParseResult line, string path, string scratch, CancellationToken cancel)
+    {
+        (_line, _progress, _cancel) = (line, new(text => Verb.WriteError(line, text)), cancel);
+        _progress.Begin("listing the files", long.MaxValue);
+        Files = new(name => Watched(BackupOptions.Open(Path.Combine(path, name))), scratch, _progress.Begin);
+        Listing = new(Directory.GetFiles(path).Select(Path.GetFileName).OfType<string>(), Files);
+        foreach (var damage in Listing.Damaged.Take(MostShownDamage))
+            Verb.WriteError(line, damage);
+    }
+
+    public HistoryFiles Files { get; }
+
+    public BackupListing Listing { get; }
+
+    /// <summary>Does some work on a folder. Returns <paramref name="ifStopped"/> if the operator ends it.</summary>
+    /// <exception cref="UsageException">Its files do not allow it, or cannot be read.</exception>
+    public static async Task<T?> With<T>(
+        ParseResult line, string path, Func<HistoryFolder, Task<T>> work, T? ifStopped, CancellationToken cancel)
+    {
+        if (!Directory.Exists(path))
+            throw new UsageException($"{path}: this needs the folder with the backups and their log files");
+        using var stop = new StopSignals();
+        using var link = cancel.Register(stop.Stop);
+        var scratch = Path.Combine(Path.GetTempPath(), $"raft-history-{Guid.NewGuid():n}");
+        try
+        {
+            DurableFile.MakeFolder(scratch);
+            return await work(new(line, path, scratch, stop.Token));
+        }
+        catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
+        {
+            return ifStopped;
+        }
+        catch (InvalidDataException refused)
+        {
+            throw new UsageException($"{path}: {refused.Message}");
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException
+            or System.Data.Common.DbException)
+        {
+            throw new UsageException(
+                $"{broken.Message.TrimEnd('.')}. This command reads {path}, and needs room for four times a backup in "
+                + $"{Path.GetTempPath()}, which TMPDIR changes");
+        }
+        finally
+        {
+            DurableFile.DeleteFolder(scratch);
+        }
+    }
+
+    /// <summary>The histories of a group, of a set or of one shard; without a name, those of all.</summary>
+    /// <exception cref="InvalidDataException">There is none.</exception>
+    public List<GroupHistory> HistoriesOf(string? group) =>
+        (group is null ? Listing.Names : [group]).SelectMany(Listing.HistoriesOf).ToList() is [_, ..] found
+        && found.All(one => one.HasTables)
+            ? found
+            : throw new InvalidDataException(Listing.Names is [_, ..] names
+                ? $"it has no backup of the tables of {group}, only of {string.Join(", ", names)}"
+                : "it has no backup of tables. For any other state machine, name one backup file");
+
+    /// <summary>The one history that the operator means.</summary>
+    /// <exception cref="InvalidDataException">That is not clear. The message lists the choices.</exception>
+    public GroupHistory Choose(string? group, string? id)
+    {
+        if (group is null && Listing.Names is [_, _, ..] names)
+            throw new InvalidDataException($"it has several groups. Add --group with one: {string.Join(", ", names)}");
+        var all = HistoriesOf(group);
+        return all.FindAll(one => id is null || one.Id.Equals(id, StringComparison.OrdinalIgnoreCase)) is [var only]
+            ? only
+            : throw new InvalidDataException(
+                (id is null ? $"it has {all.Count} histories, as after a restore" : $"it has no history {id}")
+                + ". Add --history with one of these:"
+                + string.Concat(all.Select(one => $"\n  {one.Id}  can restore {one.TimesInWords}")));
+    }
+
+    /// <summary>Rolls a history forward, and returns an ordinary backup in a file without a name.</summary>
+    /// <param name="history">The history.</param>
+    /// <param name="point">The moment of the new backup.</param>
+    /// <param name="changes">An earlier moment, and what gets each result since then with its shard; or null.</param>
+    public async Task<FileStream> BackupAt(
+        GroupHistory history, RestorePoint point, (RestorePoint Since, Action<int, LoggedCommand> Add)? changes = null)
+    {
+        var since = changes is { } wanted ? history.IndexesAt(wanted.Since.Before) : null;
+        var (indexes, file) = (history.IndexesAt(point, since), OwnFile.Nameless(Path.GetTempPath()));
+        try
+        {
+            var set = history.IsSet ? new SetBackup.Writer(file, history.Name, indexes.Count) : null;
+            List<long> times = [];
+            foreach (var (at, shard) in history.Shards.Index())
+            {
+                using var backup = Roll(shard, since?[at] ?? indexes[at], indexes[at], point, changes?.Add);
+                await (set?.Add(backup, _cancel) ?? backup.WriteTo(file, null, _cancel));
+                times.Add(backup.Snapshot.TakenMs);
+            }
+
+            if (point.UtcMs is null && times.Min() is > 0 and var time)
+                Verb.WriteError(_line, $"this is the state of {RestorePoint.TextOf(time)}" + (point.Positions is null
+                    ? ", where the files end. If there were later writes, look for later files"
+                    : ""));
+            return file;
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+    }
+
+    public void ThrowIfStopped() => _cancel.ThrowIfCancellationRequested();
+
+    private Backup Roll(ShardHistory shard, long since, long last, RestorePoint point, Action<int, LoggedCommand>? add)
+    {
+        using var tables = new RolledTables(shard, shard.BackupUpTo(since), Files);
+        tables.RollTo(since);
+        tables.RollTo(last, add is null ? null : command => add((shard.Shard ?? 0) + 1, command));
+        return tables.Save(Watched(OwnFile.Nameless(Path.GetTempPath())), point.UtcMs);
+    }
+
+    private WatchedFile Watched(Stream file) => new(file, bytes =>
+    {
+        ThrowIfStopped();
+        _progress.Add(bytes);
+    });
+}

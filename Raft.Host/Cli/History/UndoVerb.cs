@@ -1,0 +1,143 @@
+using System.CommandLine;
+using Raft.Actors.Machines;
+using Raft.Actors.Storage;
+using Raft.Host.Api;
+using Raft.Host.Configuration;
+
+namespace Raft.Host.Cli;
+
+/// <summary><c>raft undo FOLDER --from TIME --to TIME --output FILE</c>.</summary>
+internal sealed class UndoVerb : Verb
+{
+    private const int MostShownNames = 20;
+
+    private readonly Argument<string> _folder = new("FOLDER") { Description = "The backups and their log files" };
+    private readonly PointOption _from = new("--from", "The time of the first command, with its zone, or its position");
+    private readonly PointOption _to = new("--to", "The same for the last command, or latest");
+    private readonly Option<string?> _history = PointOption.History();
+
+    private readonly Option<string[]> _commands = new("--command")
+    {
+        Description = "Only the commands with this stored name, as _changes shows it. You can repeat the option",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string> _output = new("--output")
+    {
+        Description = "The file of corrections to write; it must not exist",
+        HelpName = "FILE",
+        Required = true,
+    };
+
+    private readonly Option<string?> _group = new("--group")
+    {
+        Description = "A group, a set or one shard, if the folder has several",
+        HelpName = "NAME",
+    };
+
+    public UndoVerb()
+        : base(
+            "undo",
+            "Write the corrections that take back some commands on tables. It only reads a folder with a log backup, "
+                + "and raft correct applies the result. It never overwrites a later write. The exit code is 1 if it "
+                + "cannot take back all of them.",
+            "raft undo /backups --from 2027-01-31T14:03Z --to 2027-01-31T14:05Z --output fix.jsonl",
+            "raft undo /backups --from 2027-01-31T14:03Z --to latest --command reprice --output fix.jsonl")
+    {
+        _from.Required = _to.Required = true;
+        Add(_folder);
+        foreach (var option in new Option[] { _from, _to, _commands, _output, _group, _history })
+            Add(option);
+    }
+
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel)
+    {
+        var (from, to, path) = (_from.Of(line)!, _to.Of(line)!, line.GetValue(_output)!);
+        if (from == RestorePoint.Latest)
+            throw new UsageException("--from must be a time or a position");
+        if (path.Length == 0 || Path.Exists(path))
+            throw new UsageException($"--output {path}: must be the name of a new file");
+        return HistoryFolder.With(
+            line, line.GetValue(_folder)!, folder => Task.FromResult(Write(folder)), ExitCode.Interrupted, cancel);
+
+        int Write(HistoryFolder folder)
+        {
+            var history = folder.Choose(line.GetValue(_group), line.GetValue(_history));
+            var since = history.IndexesAt(from.Before);
+            var (until, ends) = (history.IndexesAt(to, since), history.IndexesAt(RestorePoint.Latest, since));
+            using var file = new DurableFile.UnfinishedFile(path, replaces: false);
+            var run = new UndoRun(line, folder, line.GetValue(_commands) ?? [], file.Stream);
+            foreach (var (at, shard) in history.Shards.Index())
+                run.Add(shard, since[at], until[at], ends[at]);
+            if (run.Lines > 0)
+                file.Publish();
+            return run.Report(path, history.Name, history.Shards.Zip(ends, (shard, end) => shard.ProvenAt(end)).Min());
+        }
+    }
+
+    private sealed class UndoRun(ParseResult line, HistoryFolder folder, string[] commands, Stream file)
+    {
+        private readonly SortedSet<string> _seen = new(StringComparer.Ordinal);
+        private readonly HashSet<string> _unmatched = [.. commands];
+        private long _undone, _kept, _split;
+
+        public long Lines { get; private set; }
+
+        private TextWriter Output => line.InvocationConfiguration.Output;
+
+        public void Add(ShardHistory shard, long since, long until, long end)
+        {
+            using var plan = new UndoPlan(folder.Files.Scratch);
+            using var tables = new RolledTables(shard, shard.BackupUpTo(since), folder.Files);
+            tables.RollTo(since);
+            tables.RollTo(until, command => plan.Add(command, IsChosen(command)));
+            tables.RollTo(plan.Count == 0 ? until : end, command => plan.Add(command, isChosen: false));
+            var (lines, place) = (new UndoLines(shard, tables.Tables), shard.Shard is null ? "" : $"{shard.Name}: ");
+            foreach (var step in plan.Steps(tables.Tables))
+            {
+                folder.ThrowIfStopped();
+                if (step.Obstacle is { } why)
+                    Output.WriteLine($"{place}{step} cannot be taken back: {why}");
+                if (!step.Work.IsEmpty)
+                    Output.WriteLine($"{place}{step} has {string.Join(", ", step.Work)}. Undo leaves that alone");
+                var corrections = step.Obstacle is null ? lines.Of(step) : [];
+                corrections.ForEach(correction => correction.WriteLine(file));
+                Lines += corrections.Count;
+                _undone += step.Obstacle is null ? 1 : 0;
+                _kept += step.Obstacle is null ? 0 : 1;
+                _split += corrections.Count > 1 ? 1 : 0;
+            }
+        }
+
+        public int Report(string path, string group, long endMs)
+        {
+            var names = _seen.Count == 0 ? "" : $". It has: {string.Join(", ", _seen)}";
+            if (_undone + _kept == 0)
+                throw new InvalidDataException($"no such command has changed anything in that range{names}");
+            foreach (var name in _unmatched)
+                WriteError(line, $"that range has no command {name}{names}");
+            if (_split > 0)
+                WriteError(line, $"{_split} of the commands need several lines, because their rows exceed the size of "
+                    + "one command. Each line applies by itself, so run the file until all of them have");
+            Output.WriteLine(
+                (Lines == 0 ? $"{path} is not written, because there is no row to change back"
+                    : $"{path} takes back {_undone} of {_undone + _kept} commands, in {Lines} lines")
+                + (endMs > 0 ? $". The log ends at {RestorePoint.TextOf(endMs)}" : ""));
+            if (Lines > 0)
+                WriteError(line, $"nothing has changed yet. Apply it soon: {CommandLine.ProgramName} correct {path} "
+                    + $"--group {group} --reason TEXT, first with --dry-run");
+            return _kept == 0 ? ExitCode.Done : ExitCode.No;
+        }
+
+        /// <summary>A correction's name goes on with its user and its reason.</summary>
+        private bool IsChosen(LoggedCommand command)
+        {
+            if (_seen.Count < MostShownNames && !command.IsBackground && command.Rows.Count > 0)
+                _seen.Add(command.Name);
+            var name = Array.Find(
+                commands, one => command.Name == one || command.Name.StartsWith($"{one} ", StringComparison.Ordinal));
+            _unmatched.Remove(name ?? "");
+            return commands.Length == 0 || name is not null;
+        }
+    }
+}
