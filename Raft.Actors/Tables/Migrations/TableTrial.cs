@@ -152,7 +152,7 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         var position = _state.Position + 1;
         var rows = CatalogFacts.Confirm(
             new(default, 0, default, default, [.. tables.Rows.Changes.All]), _state.Binding.HasFacts, position).Rows;
-        Array.ForEach(rows, scratch.Put);
+        Array.ForEach(rows, row => scratch.Put(row));
         _state = _state.After(rows, position);
         scratch.Spill();
         return true;

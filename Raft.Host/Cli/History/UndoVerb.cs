@@ -126,7 +126,7 @@ internal sealed class UndoVerb : Verb
             if (Lines > 0)
                 WriteError(line, $"nothing has changed yet. Apply it soon: {CommandLine.ProgramName} correct {path} "
                     + $"--group {group} --reason TEXT, first with --dry-run");
-            return _kept == 0 ? ExitCode.Done : ExitCode.No;
+            return _kept == 0 ? ExitCode.Done : ExitCode.NotFound;
         }
 
         /// <summary>A correction's name goes on with its user and its reason.</summary>
