@@ -102,6 +102,8 @@ public abstract class TableBench : ILeaderInputs
 
     public string? History { get; set; } = "h1";
 
+    public long? BatchUtcMs { get; set; }
+
     bool ILeaderInputs.Records => true;
 
     long ILeaderInputs.SpareBytes => long.MaxValue;
@@ -115,6 +117,9 @@ public abstract class TableBench : ILeaderInputs
     private protected long ClockMs { get; set; }
 
     private protected long Index { get; private set; }
+
+    /// <summary>The entries that were applied.</summary>
+    private protected List<LogEntry> Log { get; } = [];
 
     bool ILeaderInputs.MayUse(int level) => true;
 
@@ -182,6 +187,8 @@ public abstract class TableBench : ILeaderInputs
     private protected ReadOnlyMemory<byte> ApplyNext()
     {
         var (context, payload) = _uncommitted.Dequeue();
+        var (index, term, clockMs) = context;
+        Log.Add(new() { Index = index, Term = term, Kind = EntryKind.Command, ClockMs = clockMs, Payload = payload });
         return Engine.Apply(context, payload);
     }
 

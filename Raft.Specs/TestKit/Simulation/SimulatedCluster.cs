@@ -278,8 +278,11 @@ internal sealed partial class SimulatedCluster
             ReportBrokenConnection(node);
     }
 
-    /// <summary>The true time of day.</summary>
-    internal DateTimeOffset UtcNow => new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero) + Now;
+    /// <summary>How far all clocks have been set forward.</summary>
+    internal TimeSpan ClockStep { get; set; }
+
+    /// <summary>The time of day of a clock without a fault of its own.</summary>
+    internal DateTimeOffset UtcNow => new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero) + Now + ClockStep;
 
     internal void Applied(SimulatedNode node, Step step, LogEntry entry, CommandAnswer answer)
     {

@@ -45,6 +45,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether those tables have migrations.</summary>
     public bool Migrations { get; private init; }
 
+    /// <summary>Whether they also have a log backup.</summary>
+    public bool History { get; private init; }
+
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
 
@@ -88,6 +91,7 @@ internal sealed record SimulateOptions
         var tables = verb.Flag("--tables", "With several releases of a RaftTableMachine instead, on real files");
         var rollouts = verb.Flag("--rollouts", "With --tables: senders have other releases than their leader");
         var migrations = verb.Flag("--migrations", "With --tables: releases with migrations, of which some fail");
+        var history = verb.Flag("--history", "With --tables: migrations and a log backup, to roll forward and to undo");
         var journal = verb.Flag("--journal", "With the journal for Akka.Persistence instead, on real files");
         var operated = verb.Flag("--operator", "With an operator who changes and repairs nodes, and makes mistakes");
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
@@ -113,7 +117,8 @@ internal sealed record SimulateOptions
             Journal = journal(line),
             Tables = tables(line),
             Rollouts = rollouts(line),
-            Migrations = migrations(line),
+            Migrations = migrations(line) || history(line),
+            History = history(line),
             Operator = operated(line),
             Slips = slips(line),
             ByOrder = byOrder(line),
@@ -130,7 +135,7 @@ internal sealed record SimulateOptions
     /// <summary>Applies the options to the plan of a seed.</summary>
     public SimulationPlan Narrow(SimulationPlan plan) =>
         Restrict(Store ? SimulatedStore.In(plan) : Journal ? SimulatedJournal.In(plan)
-            : Migrations ? SimulatedMigrations.In(plan)
+            : Migrations ? SimulatedMigrations.In(plan, hasLogBackup: History)
             : Rollouts ? SimulatedRollouts.In(plan) : Tables ? SimulatedTables.In(plan) : plan);
 
     private SimulationPlan Restrict(SimulationPlan plan) => plan with
@@ -149,7 +154,7 @@ internal sealed record SimulateOptions
         if (ByOrder && !Slips)
             throw new UsageException("--by-order needs --slips");
         if ((Rollouts || Migrations) && (!Tables || Rollouts == Migrations))
-            throw new UsageException("--tables takes either --rollouts or --migrations, and both need it");
+            throw new UsageException("--tables takes one of --rollouts, --migrations and --history, and all need it");
         if (ShardRestore && (Operator || others != new SimulateOptions { ShardRestore = true }))
             throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
         if (Mounts && (Operator || others != new SimulateOptions { Mounts = true }))

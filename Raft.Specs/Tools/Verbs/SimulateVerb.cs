@@ -94,6 +94,7 @@ internal static class SimulateVerb
         if (batch.Failed is not { } failed)
             return 0;
         Explain(failed, options.Store ? "simulate --store" : options.Journal ? "simulate --journal"
+            : options.History ? "simulate --tables --history"
             : options.Migrations ? "simulate --tables --migrations"
             : options.Rollouts ? "simulate --tables --rollouts" : options.Tables ? "simulate --tables" : "simulate");
         return 1;

@@ -2,6 +2,7 @@ using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
+using Raft.Specs.Pure.Tables.History;
 using Raft.Specs.Pure.Tables.Node;
 using Raft.Testing.Simulation;
 
@@ -11,10 +12,11 @@ namespace Raft.Specs.Pure.Tables.Migrations;
 /// Migrations amid faults. An operator rolls the <see cref="ShopReleases"/> out and back in any order, and clients
 /// activate their versions at any moment. Whatever a handler reads must agree with a model that knows no migration.
 /// Afterwards a sound release must complete both migrations, and leave nothing of the old tables or of any copy.
-/// Then a backup from any stage is restored, the model goes back to it, and all this must hold again.
+/// Then a backup from any stage is restored, the model goes back to it, and all this must hold again. With a log
+/// backup, that backup is rolled forward to any position.
 /// </summary>
-internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, ISet<string>? seen)
-    : IMachineOnFiles, IDisposable
+internal sealed class SimulatedMigrations(
+    int seed, SimulatedRestores restores, SimulatedLogBackup? log, ISet<string>? seen) : IMachineOnFiles, IDisposable
 {
     private static readonly TypedBytes Bytes = TypedBytes.ForStorable(null);
 
@@ -32,12 +34,16 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
     private long _frames = 900_000_000;
     private string? _wrongRead;
 
+    private SimulatedLogBackup? Log => log;
+
     /// <summary>Changes the plan of a seed, so that it runs this state machine.</summary>
-    public static SimulationPlan In(SimulationPlan plan, ISet<string>? seen = null) => SimulatedTables.In(plan) with
-    {
-        User = () => new SimulatedMigrations(plan.Seed, new(SimulatedTables.In(plan)), seen),
-        FaultTime = 2 * plan.FaultTime,
-    };
+    public static SimulationPlan In(SimulationPlan plan, ISet<string>? seen = null, bool hasLogBackup = false) =>
+        SimulatedTables.In(plan) with
+        {
+            User = () => new SimulatedMigrations(
+                plan.Seed, new(SimulatedTables.In(plan)), hasLogBackup ? new(plan.Seed, seen) : null, seen),
+            FaultTime = 2 * plan.FaultTime,
+        };
 
     public IStateMachine Create() => throw new NotSupportedException("the state machine needs the files of its node");
 
@@ -54,7 +60,7 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
     public bool FlipBit(SimulatedNode node, Random random) => _files[node.Id].FlipBit(random);
 
     public NodeSettings Adjust(SimulatedNode node, NodeSettings settings) =>
-        settings with { SnapshotEveryEntries = 30 + (seed % 100) };
+        (log?.Adjust(settings) ?? settings) with { SnapshotEveryEntries = 30 + (seed % 100) };
 
     public ReadOnlyMemory<byte> Command(Random random) => random.Next(seed % 3 == 0 ? 20 : 150) == 0
         ? new ActivationRequest(random.Next(2, _newest + 1), IsRehearsal: false).Write()
@@ -69,6 +75,7 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
     public void Begin(SimulatedCluster cluster, TimeSpan faultTime)
     {
         _cluster = cluster;
+        log?.Begin(cluster);
         for (var at = faultTime / 4; at < faultTime; at += TimeSpan.FromMilliseconds(_random.Next(500, 5000)))
         {
             var (release, next) = ((ShopRelease)(_random.Next(9) / 2), at);
@@ -115,6 +122,8 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
             restores.EndFaults();
             Complete(_cluster);
         }
+
+        log?.Finish();
     }
 
     public string? Review(Exception? failure)
@@ -194,15 +203,22 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
     /// <summary>Restores a backup under any release, also one that is too old or too new for it.</summary>
     private void RestoreAnyStage()
     {
+        (var file, _states.Last) = log?.Finish() ?? BackupOfAnyStage();
+        log?.Restoring(_states.Last);
+        _deployed = (ShopRelease)_random.Next(5);
+        _cluster = restores.Restore(_cluster, file);
+        log?.Begin(_cluster);
+        _cluster.Run(4 * _cluster.Settings.ElectionTimeoutMax);
+    }
+
+    private (byte[] File, long Position) BackupOfAnyStage()
+    {
         var stages = _backups.GroupBy(backup => StageOf(_states[backup.Position])).ToList();
         if (stages.Count == 0)
             throw new CheckFailed("no node has given a backup");
         var stage = stages[_random.Next(stages.Count)];
-        (var file, _states.Last) = stage.ElementAt(_random.Next(stage.Count()));
         seen?.Add($"a backup from {stage.Key}");
-        _deployed = (ShopRelease)_random.Next(5);
-        _cluster = restores.Restore(_cluster, file);
-        _cluster.Run(4 * _cluster.Settings.ElectionTimeoutMax);
+        return stage.ElementAt(_random.Next(stage.Count()));
     }
 
     private string StageOf(State state) => state.IsCopying ? "during a copy"
@@ -281,8 +297,11 @@ internal sealed class SimulatedMigrations(int seed, SimulatedRestores restores, 
 
         protected override void Leads(long term) => run._leaders[term] = release;
 
-        protected override void Applied(CommandContext context, TableResult result) =>
+        protected override void Applied(CommandContext context, TableResult result)
+        {
             run._states.Applied(Position, context.Index, before => run.After(before, context, result));
+            run.Log?.Applied(context.Index, result, Engine.StateHash);
+        }
 
         protected override void CheckQueries() => Answer(default);
 

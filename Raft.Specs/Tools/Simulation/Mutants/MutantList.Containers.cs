@@ -17,6 +17,7 @@ internal static partial class MutantList
         .. OverloadMutants.All,
         .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All,
         .. RolloutMutants.All, .. MigrationMutants.All, .. CatalogMutants.All, .. CorrectionMutants.All,
+        .. LogBackupMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

@@ -1,0 +1,28 @@
+using Raft.Specs.Pure.Tables.Migrations;
+using Raft.Testing.Simulation;
+
+namespace Raft.Specs.Pure.Tables.History;
+
+/// <summary>A sample of <c>./raft simulate --tables --history</c>.</summary>
+[LargeData]
+public sealed class HistorySimulationSpecs
+{
+    [Fact]
+    public void Rolling_forward_gives_the_rows_of_the_nodes_or_a_true_refusal_and_undo_agrees_with_the_model()
+    {
+        var seen = new HashSet<string>();
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 6, all: 200)))
+        {
+            var plan = SimulatedMigrations.In(SimulationPlan.Draw(seed), seen, hasLogBackup: true);
+            var failure = SimulationRun.Run(plan).Failure;
+            Assert.True(failure is null, $"./raft simulate --tables --history --seed {seed}: {failure}");
+        }
+
+        string[] always =
+        [
+            "a restored position", "a refused position", "a restored time", "a refused time", "an ambiguous time",
+            "a gap", "a deleted log file", "an undone command", "a later write", "a later version",
+        ];
+        Assert.Empty(always.Except(seen));
+    }
+}

@@ -1,0 +1,139 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.History;
+
+/// <summary>The history of rows, and the corrections that take commands back.</summary>
+public sealed class UndoSpecs : HistoryBench
+{
+    private const long Wrong = 5;
+
+    [Fact]
+    public void A_command_stays_as_a_whole_if_a_later_one_has_stored_even_the_same_value_in_one_of_its_rows()
+    {
+        var items = Start<int>();
+        DoAt(Wrong, () => items.Set(3, 30));
+        DoAt(Wrong, () => Array.ForEach([1, 2], key => items.Set(key, 7)));
+        DoAt(9, () => items.Set(2, 7));
+
+        var steps = Undo();
+
+        Assert.Matches($"^act at position {Index} .* has written items 2 since", steps[0].Step.Obstacle);
+        Assert.Equal(["3: 30 -> "], Changes(steps));
+    }
+
+    [Fact]
+    public void A_command_that_has_to_stay_keeps_the_earlier_ones_on_its_rows()
+    {
+        var items = Start<int>();
+        DoAt(Wrong, () => items.Set(1, 1));
+        DoAt(Wrong, () => Array.ForEach([1, 2], key => items.Set(key, 2)));
+        DoAt(9, () => items.Remove(2));
+
+        Assert.All(Undo(), one => Assert.NotNull(one.Step.Obstacle));
+    }
+
+    [Fact]
+    public void An_earlier_write_that_stays_is_what_a_row_goes_back_to()
+    {
+        var items = Start<int>();
+        DoAt(Wrong, () => items.Set(1, 1));
+        DoAt(4, () => items.Set(1, 2));
+        DoAt(Wrong, () => items.Set(1, 3));
+        DoAt(Wrong, () => items.Remove(1));
+
+        Assert.Equal(["1:  -> 3", "1: 3 -> 2"], Changes(Undo()));
+    }
+
+    [Fact]
+    public void The_history_has_the_properties_of_its_day_and_a_correction_has_those_of_today()
+    {
+        var items = Start<First>();
+        DoAt(1, () => items.Set(1, new(1)));
+        DoAt(Wrong, () => items.Set(1, new(2)));
+        Deploy<Second>();
+        var seen = new List<string>();
+
+        var steps = Undo(command => seen.AddRange(
+            command.Rows.Select(row => AppliedResult.Text(command.Before.JsonOf(row.Name, row.Before) ?? default))));
+
+        Assert.Equal(["", """{"Size":1}"""], seen);
+        Assert.Equal(["""1: {"Size":2,"Colour":"red"} -> {"Size":1,"Colour":"red"}"""], Changes(steps));
+    }
+
+    [Fact]
+    public void Undo_does_not_cross_an_activation_or_a_switch_and_a_copy_is_no_change()
+    {
+        var items = Start<First>();
+        DoAt(Wrong, () => Array.ForEach([1, 2, 3, 4], key => items.Set(key, new(key))));
+        var wide = Deploy<Wide>((release, table) =>
+            release.Migrates(table, (First old) => new Wide(old.Size * 10), back => new First(back.Size / 10)));
+        Activate();
+        DoAt(Wrong, () => wide.Set(1, new(50)));
+        FinishChores();
+        DoAt(Wrong, () => wide.Set(2, new(60)));
+        var changes = 0;
+
+        var steps = Undo(command => changes += command.Rows.Count);
+
+        Assert.Equal(6, changes);
+        Assert.Equal(["""2: {"Size":60} -> {"Size":20}"""], Changes(steps));
+        Assert.All(steps[1..], one => Assert.Contains("of version 2 ended after it", one.Step.Obstacle));
+        Assert.Equal(2, steps[0].Lines[0].Version);
+    }
+
+    [Fact]
+    public void The_timers_of_a_command_are_listed()
+    {
+        var items = Start<int>();
+        DoAt(Wrong, () =>
+        {
+            items.Set(1, 1);
+            Machine.Later(new OpenTables.Act(), seconds: 60);
+        });
+
+        Assert.Equal(["started the timer later"], Assert.Single(Undo()).Step.Work.ToArray());
+    }
+
+    [Fact]
+    public void The_rows_of_a_large_deletion_return_in_lines_that_each_fit_into_a_command()
+    {
+        var items = Start<string>();
+        foreach (var key in Enumerable.Range(1, 30))
+            DoAt(1, () => items.Set(key, new('x', 100_000)));
+        DoAt(Wrong, () => Enumerable.Range(1, 30).ToList().ForEach(key => items.Remove(key)));
+
+        var lines = Assert.Single(Undo()).Lines;
+
+        Assert.Equal(30, lines.Sum(line => line.Rows.Count));
+        Assert.All(lines, line => Assert.InRange(line.Write().Length, 1, MaxCommandBytes / 2));
+    }
+
+    private static IEnumerable<string> Changes(List<(UndoStep Step, List<Correction> Lines)> steps) => steps
+        .SelectMany(one => one.Lines).SelectMany(line => line.Rows)
+        .Select(row => $"{row.Key}: {row.Before?.GetRawText()} -> {row.After?.GetRawText()}");
+
+    private RaftTable<int, TRow> Start<TRow>()
+        where TRow : notnull
+    {
+        var items = Deploy<TRow>();
+        BackUp(0);
+        return items;
+    }
+
+    private List<(UndoStep Step, List<Correction> Lines)> Undo(Action<LoggedCommand>? watch = null)
+    {
+        Copy(10);
+        var shard = Stored.Shards[0];
+        return Folder.Undo(shard, shard.Spans[0].Backups[0].Index, command =>
+        {
+            watch?.Invoke(command);
+            return command.UtcMs == Wrong * 1000;
+        });
+    }
+
+    private sealed record First(int Size);
+
+    private sealed record Second(int Size, string Colour = "red");
+
+    private sealed record Wide(int Size);
+}

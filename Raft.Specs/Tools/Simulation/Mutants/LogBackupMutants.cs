@@ -1,0 +1,51 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Groups.Backups.Log;
+using Raft.Specs.Pure.Tables.History;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs in the log backup, in rolling forward and in undo.</summary>
+internal static class LogBackupMutants
+{
+    private const string Simulated = nameof(HistorySimulationSpecs), Rolled = nameof(RollForwardSpecs);
+    private const string Copied = nameof(ShardCopySpecs), Undone = nameof(UndoSpecs);
+
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        new("log backup: a node gives uncommitted entries", nameof(LogBackupSource),
+            "(node.Ledger, node.Applier.AppliedIndex)", "(node.Ledger, node.Ledger.Log.LastIndex)")
+        {
+            Spec = Simulated,
+        },
+        new("log backup: a member that is behind proves a time", nameof(ShardCopy),
+            "position >= proof?.Position", "position >= 0") { Spec = Copied },
+        new("log backup: only the first member is asked", nameof(ShardCopy),
+            "IsCurrent(page) && Continues(page)", "IsCurrent(page)") { Spec = Copied },
+        new("log backup: a gap needs no full backup", nameof(LogEnds),
+            "&& _backups[shard].Index >= run.After", "") { Spec = Copied },
+        new("log backup: a new history needs no full backup", nameof(LogEnds),
+            "_backups[shard].History == run.End.History &&", "") { Spec = Copied },
+        new("log backup: rotation goes by names alone", nameof(BackupRotation),
+            "&& section.Last <= first.Index", "") { Spec = Rolled },
+        new("log backup: rotation keeps only what the newest backup needs", nameof(BackupRotation),
+            "remaining.Where(backup => HaveOneHistory(newest, backup))", "remaining.Take(0)") { Spec = Rolled },
+        new("log backup: a time after the last file gives its end", nameof(ShardHistory),
+            "one => one.ProvenMs >= utcMs", "one => one.Last == LastIndex") { Spec = Rolled },
+        new("log backup: a missing file is passed over", nameof(ShardHistory),
+            "if (end >= last)", "if (end >= 0)") { Spec = Rolled },
+        new("log backup: a time that has come twice is the first", nameof(ShardHistory),
+            "low > high ? (high, low)", "low > high ? (high, high)") { Spec = Rolled },
+        new("log backup: a damaged last file is passed over", nameof(GroupHistory),
+            "string.CompareOrdinal(file, last) > 0", "file == last") { Spec = Rolled },
+        new("log backup: undo overwrites a later write", nameof(UndoPlan),
+            "later.Position > position", "later.Position < 0") { Spec = Undone },
+        new("log backup: undo goes past a command that stays", nameof(UndoPlan),
+            "if (obstacle is not null)", "if (obstacle is \"\")") { Spec = Undone },
+        new("log backup: undo crosses a switch", nameof(UndoPlan),
+            "after.CompleteVersion != before.CompleteVersion", "after.CompleteVersion < 0") { Spec = Undone },
+        new("log backup: the rows of a switch count as changes", nameof(LoggedCommand),
+            "&& !(IsBackground && Before.Of(name) is null)", "") { Spec = Undone },
+    ];
+}
