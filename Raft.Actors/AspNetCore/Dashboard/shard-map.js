@@ -59,7 +59,7 @@ export class ShardMap {
     const finished = placement?.recentMoves ?? [];
     this.recent.hidden = finished.length === 0;
     replace(this.finished, finished, (move) =>
-      el("li", {}, el("time", { datetime: move.ended }, new Date(move.ended).toLocaleString("sv")), " ", moveText(move)));
+      el("li", {}, el("time", { datetime: move.ended }, new Date(move.ended).toLocaleString("sv", { timeZoneName: "shortOffset" })), " ", moveText(move)));
     this.shown = { shards, hosts, moves: placement?.moves ?? [], isPlaced: Boolean(placement) };
     this.#draw();
   }

@@ -39,7 +39,9 @@ public static class RaftDataProtection
 
         // The RaftGroup without a key stays that of the application's first own group.
         var hasGroup = services.Any(one => one.ServiceType == typeof(RaftGroup) && !one.IsKeyedService);
-        services.AddRaftGroup<KeysMachine>(group, settings);
+
+        // The section may be that of a group with tables, and only those can have a log backup.
+        services.AddRaftGroup<KeysMachine>(group, settings, options => options.Hocon += "\nraft.backup.log = 0s");
         if (!hasGroup)
             services.RemoveAll<RaftGroup>();
 

@@ -73,7 +73,7 @@ spec:
   # Whichever node leads writes the backups, so all share this volume. Add the storageClassName of a shared file system,
   # such as NFS, in which the user 1654 can write. On a single server, as with kind, write ReadWriteOnce instead.
   accessModes: [ReadWriteMany]
-  # Room for the 24 backups that are kept, the next one, and the copy that restore.yaml makes.
+  # Room for the 24 backups that are kept, their log, the next one, and the copy that restore.yaml makes.
   resources: { requests: { storage: 30Gi } }
 ---
 apiVersion: apps/v1
@@ -122,6 +122,7 @@ spec:
             - --raft:backup:folder=/backups
             - --raft:backup:every=1h
             - --raft:backup:keep=24
+            - --raft:backup:log=10s
           env:
             - name: INDEX
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }

@@ -74,6 +74,7 @@ internal static class Faults
         ProblemCode.ServiceFailing => WorkFaults.BreakService(ward),
         ProblemCode.BackupFailing => WorkFaults.BreakBackups(ward, isOverdue: false),
         ProblemCode.BackupOverdue => WorkFaults.BreakBackups(ward, isOverdue: true),
+        ProblemCode.BackupGap => WorkFaults.OutrunLogBackup(ward),
         ProblemCode.ClockDiffers => SetOneClock(ward),
         ProblemCode.TimeAhead => SetAllClocks(ward),
         _ => throw new NotSupportedException($"Add a fault here that causes {code}, and its cure"),

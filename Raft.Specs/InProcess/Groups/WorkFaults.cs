@@ -25,4 +25,22 @@ internal static class WorkFaults
         });
         return new(node, isOverdue ? null : node, _ => bucket.IsFull = false);
     }
+
+    public static Fault OutrunLogBackup(Ward ward)
+    {
+        var (users, bucket) = (new Tables.UserTables(ward, nodes: 1), new Bucket());
+        ward.Restart(ward.Leader, settings => settings with
+        {
+            Backups = settings.Backups with { Every = TimeSpan.FromHours(1), Log = TimeSpan.FromSeconds(2) },
+            BackupTarget = bucket,
+            LogBackupBytes = 0,
+            SnapshotEveryEntries = 2,
+            RetainEntries = 0,
+        });
+        ward.Pass(10);
+        bucket.IsAlmostFull = true;
+        for (var key = 0; key < 10; key++)
+            users.Send(new Tables.UserTables.Put(key, "ana"));
+        return new(ward.Leader, ward.Leader, _ => bucket.IsAlmostFull = false);
+    }
 }

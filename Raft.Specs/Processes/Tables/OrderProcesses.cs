@@ -24,6 +24,9 @@ internal sealed class OrderProcesses : IAsyncDisposable
     /// <summary>Each order as its last acknowledged command has left it.</summary>
     public ConcurrentDictionary<string, JsonObject> Acknowledged { get; set; } = new();
 
+    /// <summary>More HOCON for the next starts.</summary>
+    public string Hocon { get; set; } = "";
+
     private string Output => string.Join('\n', _nodes.Select(node => $"{node?.Output}{node?.Error}"));
 
     public async Task Found(string release)
@@ -50,7 +53,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
                 members = All.ToDictionary(one => $"n{one}", one => $"127.0.0.1:{_peers[one]}"),
                 dataFolder = DataOf(node),
                 founders = "none",
-                hocon = "raft { snapshot.every-entries = 50, election-timeout { min = 1s, max = 2s } }",
+                hocon = "raft { snapshot.every-entries = 50, election-timeout { min = 1s, max = 2s } }\n" + Hocon,
             },
         }));
         _nodes[node] = HostProcess.StartSpecs(UserProgram.Verb, release, SettingsOf(node));
@@ -74,10 +77,11 @@ internal sealed class OrderProcesses : IAsyncDisposable
         await Operate("add", $"n{node}", $"127.0.0.1:{_peers[node]}");
     });
 
-    public async Task Restore(string backup, string release)
+    public async Task Restore(string backup, string release, params string[] options)
     {
         await Task.WhenAll(All.Select(Erase));
-        var restored = await CliRun.Run("restore", backup, "--config", SettingsOf(0), "--group", "orders");
+        var restored = await CliRun.Run(
+            ["restore", backup, "--config", SettingsOf(0), "--group", "orders", .. options]);
         Assert.True(restored.Code == 0, $"{restored}");
         foreach (var node in All)
             await Start(node, release);
@@ -127,7 +131,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
 
     private Task AllAreHealthy() => Task.WhenAll(All.Select(node => Reports(node, "Healthy")));
 
-    private async Task Order()
+    public async Task Order()
     {
         var (id, lines) = ($"o{++_orders}", new[] { new { sku = "tea", count = 3, price = 29.99m } });
         var receipt = await Post("place", new { id, customer = "ana", lines, vatPercent = 19 });
@@ -155,7 +159,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
     }
 
     /// <summary>Repeats a command through one ready node after another, as its key allows.</summary>
-    private async Task<JsonNode> Post(string path, object command)
+    public async Task<JsonNode> Post(string path, object command)
     {
         var (status, body) = await Wait.For<(HttpStatusCode, string)>(
             $"{path} has an outcome",

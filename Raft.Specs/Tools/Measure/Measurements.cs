@@ -99,6 +99,11 @@ internal static class Measurements
             var size = verb.Number("--size", "MIB", "The larger of two sizes of the state", 100, 20_000, usual: 1024);
             return line => Judge(say => TableMigration.Run((long)size(line) << 20, say));
         }),
+        With("log-backup", "Reserve products with and without a log backup, lose all disks, and roll forward.", verb =>
+        {
+            var rounds = verb.Number("--rounds", "N", "The turns of each cluster", 2, 100, usual: 6);
+            return line => Judge(say => LogBackupCost.Run((int)rounds(line), say));
+        }),
         With("query-burst", "Send ten times more queries than three nodes can answer.", verb =>
         {
             var seconds = verb.Number("--seconds", "N", "How long the queries arrive", 1, 600, usual: 60);

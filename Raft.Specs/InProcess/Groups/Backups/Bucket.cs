@@ -10,6 +10,9 @@ internal sealed class Bucket : IRaftBackupTarget
 
     public bool IsFull { get; set; }
 
+    /// <summary>Whether it has room only for log files.</summary>
+    public bool IsAlmostFull { get; set; }
+
     /// <summary>Whether an upload never ends, and ignores its token.</summary>
     public bool Hangs { get; set; }
 
@@ -17,7 +20,7 @@ internal sealed class Bucket : IRaftBackupTarget
     {
         if (Hangs)
             await new TaskCompletionSource().Task;
-        if (IsFull)
+        if (IsFull || (IsAlmostFull && name.EndsWith(".raft", StringComparison.Ordinal)))
             throw new IOException("the bucket is full");
         using var upload = new MemoryStream();
         await backup.CopyToAsync(upload, cancel);

@@ -21,6 +21,9 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
     /// <summary>Whether the next processes get the release with a migration.</summary>
     public bool Migrates { get; set; }
 
+    /// <summary>More HOCON for the next processes.</summary>
+    public string Hocon { get; set; } = "";
+
     public string DataOf(int node) => Path.Combine(Folder, $"n{node}");
 
     public string AddressOf(int node) => $"127.0.0.1:{_peers[node]}";
@@ -37,6 +40,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
                 members = Enumerable.Range(0, founders).Union([node]).ToDictionary(one => $"n{one}", AddressOf),
                 dataFolder = DataOf(node),
                 founders = "none",
+                hocon = Hocon,
             },
         }));
 

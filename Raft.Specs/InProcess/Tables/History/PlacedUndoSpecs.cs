@@ -1,0 +1,112 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Groups.Shards.Placement;
+using Raft.Specs.Tools.Fixtures;
+
+namespace Raft.Specs.InProcess.Tables.History;
+
+/// <summary>The log backup of a placed set on real hosts, none of which has all shards.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class PlacedUndoSpecs
+{
+    private const int Shards = 3, Deleted = 2000;
+
+    [Fact]
+    public async Task Deleted_rows_return_while_shards_move_and_no_later_write_is_lost()
+    {
+        await using var set = new PlacedHosts(size: 5, Shards)
+        {
+            Services = services => services.AddRaftClient<Notes>("bank"),
+            OtherMachine = (akka, section) =>
+                akka.WithRaftShards<Notes>("bank", Shards, section, request => ((IOfBook)request).Book),
+        };
+        var (folder, fix, count) = ($"{set.Shop.Folder}/backups".WithSlashes(), $"{set.Shop.Folder}/fix.jsonl", 0);
+        set.Settings["backup:folder"] = folder;
+        (set.Settings["backup:every"], set.Settings["backup:log"]) = ("1h", "1s");
+        (set.Settings["snapshot:everyEntries"], set.Settings["snapshot:retainEntries"]) = ("20", "0");
+        await set.Found(0, 1, 2);
+        await Write(0, Deleted + 100);
+        var from = await ProvenTime();
+
+        await set.Start(3, 4);
+        await Task.WhenAll(set.Accounts.Select(book => ClientOf(1).Send(new Purge(book, Deleted))));
+        for (var settled = set.Settled(); count < Deleted + 150 || !settled.IsCompleted;)
+            await Write(count % 5, 1);
+        await ProvenTime();
+        var undo = await CliRun.Run(
+            "undo", folder, "--from", from, "--to", "latest", "--command", "purge", "--output", fix);
+        Assert.True(undo.Code == 0, $"{undo}");
+        await Write(3, 1);
+        await set.Online(0, "correct", fix, "--reason", "a wrong purge", "--group", "bank");
+
+        Assert.All(set.Running, host => Assert.NotEqual(0, set.ReplicasOn(host)));
+        await AllAreThere();
+
+        // The restore of any shard begins another history, which gets a backup of its own.
+        await set.Online(0, "restore", folder, "--at", await ProvenTime(), "--group", "bank-2", "--yes");
+        await set.Settled();
+        await AllAreThere();
+        await Wait.For(
+            "the new history has a backup", () => CliRun.Run("verify", folder),
+            listed => listed.Code == 0 && listed.Output.Split("can restore 2").Length == 3);
+
+        IRaftClient<Notes> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Notes>>();
+
+        async Task Write(int host, int rows)
+        {
+            await Task.WhenAll(set.Accounts.Select(book => ClientOf(host).Send(new Add(book, count, rows))));
+            count += rows;
+        }
+
+        async Task AllAreThere() => Assert.All(
+            await Task.WhenAll(set.Accounts.Select(book => ClientOf(4).Read(new Sum(book)))),
+            sum => Assert.Equal(Enumerable.Range(0, count).Sum(), sum));
+
+        // The first backup may be later than the time that was tried, so each try has the present one.
+        Task<string> ProvenTime()
+        {
+            var time = Now();
+            return Wait.For(
+                "the log backup has the present time",
+                async () =>
+                {
+                    var tried = await CliRun.Run(
+                        "export", folder, "--at", time, "--output", $"{set.Shop.Folder}/{Guid.NewGuid():N}.db");
+                    time = tried.Code == 0 || tried.Error.Contains("ends before") ? time : Now();
+                    return tried.Code == 0 ? time : "";
+                },
+                proven => proven != "");
+        }
+
+        static string Now() => RestorePoint.TextOf(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    }
+
+    private interface IOfBook
+    {
+        string Book { get; }
+    }
+
+    [RaftType("add")]
+    private sealed record Add(string Book, int First, int Rows) : IRaftCommand, IOfBook;
+
+    [RaftType("purge")]
+    private sealed record Purge(string Book, int Rows) : IRaftCommand, IOfBook;
+
+    [RaftType("sum")]
+    private sealed record Sum(string Book) : IRaftQuery<int>, IOfBook;
+
+    private sealed record Note([RaftIndex(Unique = true)] int Number, string Text);
+
+    private sealed class Notes : RaftTableMachine
+    {
+        public Notes()
+        {
+            var notes = Table<int, Note>("notes");
+            Command((Add add) =>
+                Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => notes.Set(id, new(id, add.Book))));
+            Command((Purge purge) => Enumerable.Range(0, purge.Rows).ToList().ForEach(id => notes.Remove(id)));
+            Query((Sum _) => notes.Seek(note => note.Number).Sum(note => note.Value.Number), inBackground: true);
+        }
+    }
+}
