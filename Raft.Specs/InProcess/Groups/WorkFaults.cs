@@ -33,14 +33,17 @@ internal static class WorkFaults
         {
             Backups = settings.Backups with { Every = TimeSpan.FromHours(1), Log = TimeSpan.FromSeconds(2) },
             BackupTarget = bucket,
-            LogBackupBytes = 0,
             SnapshotEveryEntries = 2,
             RetainEntries = 0,
         });
         ward.Pass(10);
         bucket.IsAlmostFull = true;
-        for (var key = 0; key < 10; key++)
+        for (var key = 0; key < 100; key++)
+        {
             users.Send(new Tables.UserTables.Put(key, "ana"));
+            ward.Pass(0.1);
+        }
+
         return new(ward.Leader, ward.Leader, _ => bucket.IsAlmostFull = false);
     }
 }

@@ -1,4 +1,3 @@
-using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -66,9 +65,11 @@ internal sealed class LogWriter(RaftGroup group, BackupDestination destination, 
             .ThenByDescending(member => member == (shard.PlacedShard?.Leader ?? shard.Link.Role.Now?.Leader)),
     ];
 
+    /// <summary>An empty query waits for this node. Without a replica here, one that the leader answers must do.</summary>
     private static async Task<LogProof?> Prove(RaftGroup? shard, long utcMs, CancellationToken cancel)
     {
-        var barrier = new Freshness(ReadConsistency.Linearizable).Query(default);
+        var barrier = new ClientRead(
+            shard?.Own.CannotServe == true ? RaftVersions.Query : default, ReadConsistency.Linearizable);
         return shard is not null
             && await shard.Client.Read(barrier, AnswerLimit, cancel).ConfigureAwait(false) is ReadAnswer.Value read
             ? new(utcMs, read.AppliedIndex)

@@ -9,6 +9,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.AspNetCore;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.AspNetCore.DataProtection;
 
@@ -111,6 +112,28 @@ public sealed class DataProtectionSpecs
     }
 
     [Fact]
+    public async Task The_keys_can_share_the_section_of_tables_with_a_log_backup()
+    {
+        await using var shop = new ShopCluster(1)
+        {
+            HasNodes = false,
+            Groups = (services, section) =>
+            {
+                services.AddDataProtection().PersistKeysToRaft(section);
+                services.AddRaftGroup<Notes>("orders", section);
+            },
+        };
+        await File.WriteAllTextAsync(shop.Settings, $$"""
+            { "raft": { "members": { "n0": "127.0.0.1:{{FreePort.Next()}}" },
+              "backup": { "every": "1h", "log": "10s", "folder": "{{Path.Combine(shop.Folder, "backups").WithSlashes()}}" } } }
+            """);
+
+        await shop.Start();
+
+        await Seen(shop, elements: 1, 0);
+    }
+
+    [Fact]
     public void An_image_has_a_fixed_format_and_one_that_is_cut_off_is_refused()
     {
         byte[] image = [1, 2, 0, 0, 0, 4, .. "<a/>"u8, 5, .. "<ä/>"u8];
@@ -165,4 +188,9 @@ public sealed class DataProtectionSpecs
     private static Task Seen(ShopCluster shop, int elements, params int[] nodes) => Wait.Until(
         $"the nodes have {elements} keys and revocations",
         () => nodes.All(node => shop[node].GetRequiredService<KeyRepository>().Seen.Count >= elements));
+
+    private sealed class Notes : RaftTableMachine
+    {
+        public Notes() => Table<int, string>("notes");
+    }
 }

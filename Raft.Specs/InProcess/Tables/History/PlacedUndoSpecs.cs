@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
@@ -25,6 +26,8 @@ public sealed class PlacedUndoSpecs
         set.Settings["backup:folder"] = folder;
         (set.Settings["backup:every"], set.Settings["backup:log"]) = ("1h", "1s");
         (set.Settings["snapshot:everyEntries"], set.Settings["snapshot:retainEntries"]) = ("20", "0");
+        set.Shop.Map = app => app.MapGroup("/ops").MapRaft("/raft", adminPolicy: "admins")
+            .RequireAuthorization("viewers").AllowCorrections("admins");
         await set.Found(0, 1, 2);
         await Write(0, Deleted + 100);
         var from = await ProvenTime();
@@ -40,7 +43,7 @@ public sealed class PlacedUndoSpecs
         await Write(3, 1);
         await set.Online(0, "correct", fix, "--reason", "a wrong purge", "--group", "bank");
 
-        Assert.All(set.Running, host => Assert.NotEqual(0, set.ReplicasOn(host)));
+        Assert.Equal(set.Running, Enumerable.Range(0, Shards).SelectMany(set.HostsOf).Distinct().Order());
         await AllAreThere();
 
         // The restore of any shard begins another history, which gets a backup of its own.
@@ -63,20 +66,20 @@ public sealed class PlacedUndoSpecs
             await Task.WhenAll(set.Accounts.Select(book => ClientOf(4).Read(new Sum(book)))),
             sum => Assert.Equal(Enumerable.Range(0, count).Sum(), sum));
 
-        // The first backup may be later than the time that was tried, so each try has the present one.
-        Task<string> ProvenTime()
+        // The first backup may be later than the time that was tried. Then the next try has a new one.
+        async Task<string> ProvenTime()
         {
-            var time = Now();
-            return Wait.For(
+            var (time, tried) = (Now(), default(CliRun));
+            await Wait.Until(
                 "the log backup has the present time",
                 async () =>
                 {
-                    var tried = await CliRun.Run(
-                        "export", folder, "--at", time, "--output", $"{set.Shop.Folder}/{Guid.NewGuid():N}.db");
-                    time = tried.Code == 0 || tried.Error.Contains("ends before") ? time : Now();
-                    return tried.Code == 0 ? time : "";
+                    time = tried?.Error.Contains("ends before") == true ? time : Now();
+                    var output = $"{set.Shop.Folder}/{Guid.NewGuid():N}.db";
+                    return (tried = await CliRun.Run("export", folder, "--at", time, "--output", output)).Code == 0;
                 },
-                proven => proven != "");
+                () => $"{tried}");
+            return time;
         }
 
         static string Now() => RestorePoint.TextOf(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());

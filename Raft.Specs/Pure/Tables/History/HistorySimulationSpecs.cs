@@ -25,4 +25,16 @@ public sealed class HistorySimulationSpecs
         ];
         Assert.Empty(always.Except(seen));
     }
+
+    [Fact]
+    public void The_archive_keeps_the_entries_that_a_snapshot_takes_from_the_log_until_they_are_copied()
+    {
+        var seen = new HashSet<string>();
+        var plan = SimulatedMigrations.In(SimulationPlan.Draw(2), seen, hasLogBackup: true);
+        plan = plan with { Nodes = 3, Retain = 0, HasArchive = false, Kinds = FaultKinds.Snapshots };
+
+        var result = SimulationRun.Run(plan);
+
+        Assert.Equal((null, false), (result.Failure, seen.Contains("a gap")));
+    }
 }

@@ -19,6 +19,8 @@ internal static class LogBackupMutants
         {
             Spec = Simulated,
         },
+        new("log backup: the archive keeps nothing for it", nameof(LogBackupSource),
+            "part.Last > _stored", "part.Last < 0") { Spec = Simulated },
         new("log backup: a member that is behind proves a time", nameof(ShardCopy),
             "position >= proof?.Position", "position >= 0") { Spec = Copied },
         new("log backup: only the first member is asked", nameof(ShardCopy),

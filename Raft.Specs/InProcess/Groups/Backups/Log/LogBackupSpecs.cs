@@ -36,6 +36,7 @@ public sealed class LogBackupSpecs : IDisposable
         Start();
         Write(30);
         var early = Now;
+        _ward.Pass(1);
         _ward.Cluster.Crash(_ward.Leader);
         Write(30);
         _ward.Restart(_ward.Leader);
@@ -55,8 +56,11 @@ public sealed class LogBackupSpecs : IDisposable
     {
         Start();
         var (writer, bucket) = (_ward.Follower, new Bucket());
-        foreach (var node in _ward.Cluster.Nodes)
-            _ward.Restart(node, own => node == writer ? ToTarget(own, bucket) : own with { Backups = default });
+        foreach (var node in _ward.Cluster.Nodes.Except([writer]))
+            _ward.Restart(node, settings => settings with { Backups = default });
+        _ward.Cluster.Crash(writer);
+        _ward.Cluster.WaitForLeader();
+        _ward.Restart(writer, settings => ToTarget(settings, bucket));
         _ward.Pass(40);
         bucket.IsFull = true;
         Write(30);
@@ -106,12 +110,13 @@ public sealed class LogBackupSpecs : IDisposable
     {
         using var metrics = new MetricsText(NodeMetrics.MeterName);
         Start(nodes: 1);
-        _ward.Restart(_ward.Leader, settings => settings with { LogBackupBytes = 1000 });
+        _ward.Restart(_ward.Leader, settings => settings with { RetainEntries = 0 });
         _ward.Pass(20);
         Directory.Move(Place, $"{Place}-away");
         File.WriteAllText(Place, "");
         Write(30);
         var lost = Now;
+        _ward.Pass(1);
         Write(30);
         _ward.Pass(30);
         Assert.Contains(_ward.Leader.Group().Problems(), problem => problem.Code == ProblemCode.BackupOverdue);
@@ -150,6 +155,7 @@ public sealed class LogBackupSpecs : IDisposable
         _ward.Pass(20);
         var first = _ward.Leader.Group().KnownStatus().History!;
         _ward.Erase(_ward.Leader);
+        Directory.Delete(_ward.Cluster.Folder, recursive: true);
         _ward.Restart(_ward.Leader);
         Write(2);
         _ward.Pass(30);
@@ -230,9 +236,10 @@ public sealed class LogBackupSpecs : IDisposable
         return $"{command.ExecuteScalar()}";
     }
 
+    // A virtual disk has no archive, so only the entries that a node retains outlast its snapshots.
     private string Hocon(string every) => $$"""
         raft.backup { every = {{every}}, log = 10s, keep = 2, folder = "{{Place.WithSlashes()}}" }
-        raft.snapshot { every-entries = 7, retain-entries = 0 }
+        raft.snapshot.every-entries = 7
         """;
 
     private string[] Files(string extension) =>
