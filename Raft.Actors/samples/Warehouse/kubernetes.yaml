@@ -122,7 +122,9 @@ spec:
             - --raft:backup:folder=/backups
             - --raft:backup:every=1h
             - --raft:backup:keep=24
+#if (!inMemory)
             - --raft:backup:log=10s
+#endif
           env:
             - name: INDEX
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }

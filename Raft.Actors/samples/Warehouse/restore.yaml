@@ -2,9 +2,9 @@
 # All writes after the backup are lost. The volume with the backups is kept. Both pods below need the image of the raft
 # command, which hocon/docker/Dockerfile of RaftAkka builds. Build it before you need it, and write its name there.
 #
-# To lose less, use the log backup: in both pods, replace /backups/chosen/backup.raft by /backups, add --at=latest or
-# --at=TIME, and copy no file in step 1. To take back only some commands, restore nothing. Start the pod of step 1, get
-# the folder with kubectl cp --container choose warehouse-verify:/backups backups, and run raft undo on that copy.
+# Tables have a log backup, which loses less. In both pods, replace /backups/chosen/backup.raft by /backups, and add
+# --at=latest or --at=TIME. Then copy no file in step 1. To take back only some commands, restore nothing: start the pod
+# of step 1, get the folder with kubectl cp --container choose warehouse-verify:/backups backups, and run raft undo on it.
 #
 # Step 3 deletes the data of every group. If you add one, such as the group keys of PersistKeysToRaft, give each pod
 # below another init container for it, like the last container but with that group and its backup.

@@ -103,7 +103,7 @@ internal sealed class HistoryFolder
     public async Task<FileStream> BackupAt(
         GroupHistory history, RestorePoint point, (RestorePoint Since, Action<int, LoggedCommand> Add)? changes = null)
     {
-        var since = changes is { } wanted ? history.IndexesAt(wanted.Since.Before) : null;
+        var since = changes is { } wanted ? history.IndexesAt(wanted.Since.Before()) : null;
         var (indexes, file) = (history.IndexesAt(point, since), OwnFile.Nameless(Path.GetTempPath()));
         try
         {

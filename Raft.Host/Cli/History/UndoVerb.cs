@@ -63,7 +63,7 @@ internal sealed class UndoVerb : Verb
         int Write(HistoryFolder folder)
         {
             var history = folder.Choose(line.GetValue(_group), line.GetValue(_history));
-            var since = history.IndexesAt(from.Before);
+            var since = history.IndexesAt(from.Before());
             var (until, ends) = (history.IndexesAt(to, since), history.IndexesAt(RestorePoint.Latest, since));
             using var file = new DurableFile.UnfinishedFile(path, replaces: false);
             var run = new UndoRun(line, folder, line.GetValue(_commands) ?? [], file.Stream);

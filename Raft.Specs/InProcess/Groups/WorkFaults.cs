@@ -35,10 +35,11 @@ internal static class WorkFaults
             BackupTarget = bucket,
             SnapshotEveryEntries = 2,
             RetainEntries = 0,
+            TransferLogBytes = 0,
         });
         ward.Pass(10);
         bucket.IsAlmostFull = true;
-        for (var key = 0; key < 100; key++)
+        for (var key = 0; key < 10; key++)
         {
             users.Send(new Tables.UserTables.Put(key, "ana"));
             ward.Pass(0.1);

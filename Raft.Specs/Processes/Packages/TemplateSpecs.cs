@@ -44,6 +44,11 @@ public sealed partial class TemplateSpecs : IDisposable
         Assert.Contains(": RaftTableMachine", await Read($"{Machine}/{Machine}/Inventory.cs"));
         Assert.Contains(": RaftMachine<", await Read($"{InMemory}/{InMemory}/Inventory.cs"));
         Assert.Contains("onChange", await Read($"{InMemory}/{InMemory}/appsettings.json"));
+        foreach (var (file, setting) in new[] { ("kubernetes.yaml", "backup:log"), ("appsettings.Laptop.json", "log") })
+        {
+            Assert.Contains(setting, await Read($"{Machine}/{Machine}/{file}"));
+            Assert.DoesNotContain(setting, await Read($"{InMemory}/{InMemory}/{file}"));
+        }
 
         var output = await _folder.Dotnet("test", "all.slnx", "-v", "q");
 

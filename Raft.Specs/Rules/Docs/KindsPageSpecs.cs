@@ -34,7 +34,7 @@ public sealed class KindsPageSpecs
             ("[the memory plan](memory.md) counts its size", can => can.Scrub is null ? $"× {can.Copies}" : "÷ 512"),
             ("by default, the node warns above",
                 can => can.SupportedBytes == long.MaxValue ? "-" : $"{can.SupportedBytes >> 30} GiB"),
-            ("**Backups** can be [exported to SQL](export.md)", can => YesIf(can.WritesResults)),
+            ("**Backups** can be [exported to SQL](export.md), and can have [a log](undo.md)", can => YesIf(can.WritesResults)),
             ("**Changes:** a new release of your code", can => can.IsBuiltIn
                 ? "leaves stored data alone"
                 : "[replays old commands](replay.md)"),

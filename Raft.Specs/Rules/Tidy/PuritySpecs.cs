@@ -71,6 +71,8 @@ public sealed class PuritySpecs
     [InlineData("Groups/Shards/Restore/RestoreLoss.cs")]
     [InlineData("Groups/Backups/BackupRotation.cs")]
     [InlineData("Groups/Backups/BackupSchedule.cs")]
+    [InlineData("Groups/Backups/Log/LogEnds.cs")]
+    [InlineData("Groups/Backups/Log/ShardCopy.cs")]
     [InlineData("Groups/Shards/EmptyShardCheck.cs")]
     [InlineData("Groups/Shards/Placement/PlacementHost.cs")]
     [InlineData("Groups/Shards/Placement/Plan/")]

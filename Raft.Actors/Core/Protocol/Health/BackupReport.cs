@@ -8,13 +8,13 @@ namespace Raft.Actors.Protocol;
 internal sealed record BackupReport(bool CanWrite, bool IsWriting, long LastUnixMs, long AgeMs)
 {
     /// <summary>The same for the log backup, or null without one.</summary>
-    public BackupReport? Log { get; init; }
+    internal BackupReport? Log { get; init; }
 
     /// <summary>
     /// In the report on a log backup: how far an application's target has the log of each shard. Nobody can list a
     /// target, so the next writer needs this. Null for a folder.
     /// </summary>
-    public IReadOnlyList<LogCursor>? Ends { get; init; }
+    internal IReadOnlyList<LogCursor>? Ends { get; init; }
 
     /// <summary>The report after some more time.</summary>
     public BackupReport After(long ms) => this with { AgeMs = AgeMs + ms, Log = Log?.After(ms) };

@@ -10,6 +10,7 @@ public class RoundTripSpecs
     // Types that are only sent as a part of another message.
     private static readonly Type[] Parts =
     [
+        typeof(AppliedLog),
         typeof(FoundingFacts),
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
@@ -48,6 +49,22 @@ public class RoundTripSpecs
 
         Assert.Equal(types, RaftCodec.Types.Select(t => t.Type).OrderBy(t => t.FullName, StringComparer.Ordinal));
         Assert.Equal(types, RandomValues.Types.OrderBy(t => t.FullName, StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void The_fields_of_a_log_backup_arrive()
+    {
+        var (cursor, applied) = (new LogCursor(-7, 5), new AppliedLog(-7, 1L << 50, ulong.MaxValue, 1000));
+        var report = new BackupReport(true, false, 1, 2) { Log = new(true, true, 3, 4) { Ends = [default, cursor] } };
+
+        Assert.Equal(cursor, Sent(new ReadLog(6, 1) { Stored = cursor }).Stored);
+        Assert.Equal(default(LogCursor), Sent(new ReadLog(6, 1) { Stored = default(LogCursor) }).Stored);
+        Assert.Equal(applied, Sent(new LogPage(1, 2, 2, []) { Applied = applied }).Applied);
+        var log = Sent(NodeStatus.Unstarted(new("n1")) with { Backups = report }).Backups!.Log!;
+        Assert.Equal(report.Log with { Ends = null }, log with { Ends = null });
+        Assert.Equal(report.Log.Ends, log.Ends);
+
+        static T Sent<T>(T message) => (T)RaftCodec.Decode(RaftCodec.ManifestOf(message!), RaftCodec.Encode(message!));
     }
 
     [Fact]
