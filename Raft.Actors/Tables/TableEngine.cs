@@ -98,8 +98,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         ? "a migration or a widened type needs RaftAkka 0.8.0 or later on all members first"
         : null;
 
-    /// <summary>Whether a migration is copying rows.</summary>
-    public bool IsCopying => TableJob.RunningStep(_applied.Jobs) is { Kind: JobKind.Copy };
+    /// <summary>Whether the next job copies a table or erases one. No request waits for that as for an index.</summary>
+    public bool HasPacedJob => TableJob.Next(_applied.Jobs, 0, mayGrow: true)?.Kind
+        is JobKind.Copy or JobKind.EraseTable or JobKind.EraseIndex;
 
     /// <summary>The time in which this node has computed its last chore.</summary>
     public TimeSpan ChoreTime { get; private set; }

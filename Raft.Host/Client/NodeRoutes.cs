@@ -68,7 +68,7 @@ internal static class NodeRoutes
             (_, ["sets", _, "v1", "placement"]) => Json(SetJson.Bodies.PlacementBody),
             (_, ["sets", _, "v1", "members", ..]) => Json(SetJson.Bodies.SetChangeBody),
             (_, ["groups", _, "v1", "restore"]) => Json(SetJson.Bodies.RestoredShardBody),
-            (_, ["groups", _, "v1", "corrections"]) => Json(Actors.Machines.CorrectionAnswers.Default.CorrectionAnswer),
+            (_, ["groups", _, "v1", "corrections"]) => Json(CorrectionAnswers.Default.CorrectionAnswer),
             (_, ["health", "live"]) => Json(ApiJson.Bodies.HealthBody),
             (_, ["metrics"]) => body => body is [(byte)'#', ..],
             _ => throw new ArgumentException($"No body is known for {method} {pathAndQuery}.", nameof(pathAndQuery)),

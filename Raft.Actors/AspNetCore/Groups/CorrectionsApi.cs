@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
@@ -7,6 +8,11 @@ namespace Raft.AspNetCore;
 
 /// <summary>Marks the routes of an application that has called <c>AllowCorrections</c>.</summary>
 internal sealed record CorrectionPolicy(string Name);
+
+/// <summary>Reads and writes answers without reflection.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(CorrectionAnswer))]
+internal sealed partial class CorrectionAnswers : JsonSerializerContext;
 
 /// <summary>Passes corrections of rows to the leader, so this host needs no replica.</summary>
 internal sealed class CorrectionsApi(OperatorAccess access)
@@ -33,7 +39,7 @@ internal sealed class CorrectionsApi(OperatorAccess access)
             {
                 if (await AdminRequestsApi.Order(site, context, order, asked) is not { } done)
                     return;
-                answer = JsonSerializer.Deserialize(done.Result.Span, CorrectionAnswers.Default.CorrectionAnswer)!;
+                answer = CorrectionAnswer.Read(done.Result);
             }
             finally
             {

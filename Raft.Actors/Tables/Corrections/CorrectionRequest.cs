@@ -64,12 +64,25 @@ internal sealed record UniqueValue(
 /// <param name="Line">The number of the line that it is about: in the request, and later in the file.</param>
 /// <param name="Values">In a dry run: the unique values that change.</param>
 internal sealed record CorrectionAnswer(
-    CorrectionOutcome Outcome, string? Detail = null, int Line = 1, IReadOnlyList<UniqueValue>? Values = null);
+    CorrectionOutcome Outcome, string? Detail = null, int Line = 1, IReadOnlyList<UniqueValue>? Values = null)
+{
+    public static CorrectionAnswer Read(ReadOnlyMemory<byte> reply)
+    {
+        var from = new CompactReader(reply);
+        return new(
+            (CorrectionOutcome)from.Byte(), from.Text() is [_, ..] detail ? detail : null, (int)from.Number(),
+            from.List((ref rest) => new UniqueValue((int)rest.Number(), rest.Fixed(), rest.Flag())) is [_, ..] values
+                ? values
+                : null);
+    }
 
-/// <summary>Reads and writes answers without reflection.</summary>
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(CorrectionAnswer))]
-internal sealed partial class CorrectionAnswers : JsonSerializerContext;
+    /// <summary>The reply of a result.</summary>
+    public ReadOnlyMemory<byte> Write() => new CompactWriter()
+        .Byte((byte)Outcome).Text(EntryRules.Short(Detail ?? "")).Number(Line)
+        .List([.. Values ?? []], (CompactWriter to, UniqueValue one) =>
+            to.Number(one.Row).Fixed(one.Hash).Flag(one.IsTaken))
+        .Written;
+}
 
 /// <summary>The body of the route for corrections.</summary>
 /// <param name="Mode">What to do.</param>

@@ -24,7 +24,7 @@ internal sealed class Corrector(
         ? $"correction by {order.User}: {_request.Reason}"
         : "a trial of corrections";
 
-    /// <summary>Returns the JSON of a <see cref="CorrectionAnswer"/>.</summary>
+    /// <summary>Returns the bytes of a <see cref="CorrectionAnswer"/>.</summary>
     /// <exception cref="CommandFailedException">The line must wait, for example for room on the disks.</exception>
     public ReadOnlyMemory<byte> Run()
     {
@@ -33,9 +33,7 @@ internal sealed class Corrector(
         var answer = Answer(savepoint);
         if (IsDry || answer.Outcome is not (CorrectionOutcome.Applied or CorrectionOutcome.NoChange))
             tables.RollBack(savepoint);
-        var reply = JsonSerializer.SerializeToUtf8Bytes(
-            answer with { Detail = answer.Detail is { } text ? EntryRules.Short(text) : null },
-            CorrectionAnswers.Default.CorrectionAnswer);
+        var reply = answer.Write();
         tables.CheckSize(reply.Length);
         return reply;
     }

@@ -166,7 +166,7 @@ internal sealed class TableWatch(
 
     void ICaller.Answer(ClientAnswer answer)
     {
-        var yields = tables.IsCopying && node.Ledger.Log.LastIndex > _choreBegan.Index + 1;
+        var yields = tables.HasPacedJob && node.Ledger.Log.LastIndex > _choreBegan.Index + 1;
         _choreAt = node.Now + (answer is not CommandAnswer.Committed ? RetryPause
             : yields ? CopyPace.PauseAfter(tables.ChoreTime, node.Now - _choreBegan.At)
             : TimeSpan.Zero);

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Security;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;

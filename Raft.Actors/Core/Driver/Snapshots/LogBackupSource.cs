@@ -82,6 +82,6 @@ internal sealed class LogBackupSource(
         });
     }
 
-    private IReadOnlyList<LogEntry> Slice(EntryLog entries, long from, long last) => entries.Slice(
+    private static IReadOnlyList<LogEntry> Slice(EntryLog entries, long from, long last) => entries.Slice(
         from, (int)Math.Min(int.MaxValue, Math.Min(last, entries.LastIndex) - from + 1), ReadLog.MaxBytes / 2);
 }

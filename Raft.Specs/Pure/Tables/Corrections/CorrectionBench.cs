@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables.Corrections;
@@ -34,7 +33,7 @@ public abstract class CorrectionBench : TableBench
             while (LosesAnswer())
                 Commit(order);
             return Task.FromResult(
-                JsonSerializer.Deserialize(Commit(order).Span, CorrectionAnswers.Default.CorrectionAnswer)!);
+                CorrectionAnswer.Read(Commit(order)));
         });
         return run.Check().Result is { } invalid ? [invalid] : [.. file.Lines.Select(line => run.Next(line).Result)];
     }
