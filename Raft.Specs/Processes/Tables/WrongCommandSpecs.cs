@@ -9,7 +9,7 @@ namespace Raft.Specs.Processes.Tables;
 
 /// <summary>Three processes under load, and an operator who types the runbook's steps for a wrong command.</summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
-public sealed partial class WrongCommandSpecs : IAsyncLifetime
+public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
 {
     private const string Heading = "## A wrong command or release has damaged rows";
 
@@ -24,7 +24,10 @@ public sealed partial class WrongCommandSpecs : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _shop.DisposeAsync();
+    public ValueTask DisposeAsync() => _shop.DisposeAsync();
+
+    // This version of xUnit calls only its own interface.
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [ProgramFact("sqlite3")]
     public async Task The_rows_return_without_a_pause_and_after_the_loss_of_all_disks_the_service_does()
