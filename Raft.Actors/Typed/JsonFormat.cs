@@ -16,7 +16,9 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class JsonFormat
 {
-    private const int MaxDepth = 256, MaxKeptBytes = 64 << 10;
+    public const int MaxDepth = 256;
+
+    private const int MaxKeptBytes = 64 << 10;
 
     /// <summary>Version 0.3.0 did not count the levels of collections below a state's deepest object.</summary>
     private const int MaxStoredDepth = MaxDepth + 64;

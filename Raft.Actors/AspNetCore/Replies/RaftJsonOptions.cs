@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Raft.Actors.Machines;
 using Raft.AspNetCore;
 
 namespace Microsoft.AspNetCore.Http;
@@ -12,7 +13,8 @@ public static class RaftJsonOptions
     /// Lets the options read and write all types that a state machine can store: the library's collections, tuples and
     /// other public fields, subclasses by their <c>[RaftType]</c>, <c>BigInteger</c> and NaN. A <c>DateTime</c> with an
     /// offset is read as UTC. Call it after you have added your own converters and contexts, which then take
-    /// precedence. The stored format does not depend on these options.
+    /// precedence. A value that a record cannot take is an error, where System.Text.Json would ignore it. The stored
+    /// format does not depend on these options.
     /// </summary>
     /// <returns>The same options.</returns>
     /// <exception cref="InvalidOperationException">The options have been used, so they cannot change.</exception>
@@ -24,6 +26,8 @@ public static class RaftJsonOptions
         options.IncludeFields = true;
         options.NumberHandling |= JsonNumberHandling.AllowNamedFloatingPointLiterals;
         options.AllowOutOfOrderMetadataProperties = true;       // JSON has no order, so $type can be anywhere
+        if (options.MaxDepth == 0)
+            options.MaxDepth = JsonFormat.MaxDepth;
         options.Converters.Add(new UtcTimeConverter());
         options.Converters.Add(new BigIntegerConverter());
 

@@ -33,7 +33,11 @@ internal sealed class StoredTypeResolver(IJsonTypeInfoResolver inner) : IJsonTyp
 
         var contract = inner.GetTypeInfo(type, options);
         if (contract is not null && JsonContracts.HasMembers(contract))
+        {
             NameSubclasses(contract);
+            LossChecks.AddTo(contract);
+        }
+
         return contract;
     }
 

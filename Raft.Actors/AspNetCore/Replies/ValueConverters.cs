@@ -14,19 +14,20 @@ internal sealed class UtcTimeConverter : JsonConverter<DateTime>
     private static JsonConverter<DateTime> Usual => JsonMetadataServices.DateTimeConverter;
 
     public override DateTime Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Utc(reader.GetDateTime());
+        reader.GetDateTime() is { Kind: not DateTimeKind.Local } time ? time : reader.GetDateTimeOffset().UtcDateTime;
 
     public override void Write(Utf8JsonWriter writer, DateTime value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value);
 
     public override DateTime ReadAsPropertyName(
         ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Utc(Usual.ReadAsPropertyName(ref reader, typeToConvert, options));
+        Usual.ReadAsPropertyName(ref reader, typeToConvert, options) is { Kind: not DateTimeKind.Local } time
+            ? time
+            : JsonMetadataServices.DateTimeOffsetConverter
+                .ReadAsPropertyName(ref reader, typeof(DateTimeOffset), options).UtcDateTime;
 
     public override void WriteAsPropertyName(Utf8JsonWriter writer, DateTime value, JsonSerializerOptions options) =>
         Usual.WriteAsPropertyName(writer, value, options);
-
-    private static DateTime Utc(DateTime time) => time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time;
 }
 
 /// <summary>Writes the digits as a string, because most readers of JSON would round such a number.</summary>

@@ -147,7 +147,7 @@ public sealed record RaftVersions(
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
-        : Fills > 0 ? " A migration or a fill is still running, so keep its line."
+        : Fills > 0 ? " A migration or a fill is still running, so keep its Migrate or Fill in your code."
         : Fills == 0 && Active > 1 && coversAll
             ? FormattableString.Invariant($" You can replace its lines with Succeeds({Active}).")
         : Fills == 0 ? ""

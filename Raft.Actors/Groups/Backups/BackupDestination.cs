@@ -45,6 +45,17 @@ internal sealed class BackupDestination(RaftGroup group)
         }
     }
 
+    public bool IsBesideData(string folder) => StoredNodes.Of(group.System.Settings.Config, group.Settings)
+        ?.Files.Any(file => Disks.AreSame(file, folder)) == true;
+
+    /// <summary>Only the disk of the node's own data needs a reserve for its writes.</summary>
+    /// <exception cref="IOException">A file of this size would take it.</exception>
+    public void CheckRoom(string path, long bytes)
+    {
+        if (IsBesideData(Path.GetDirectoryName(path)!))
+            DiskPlan.CheckWriting(DiskSpace.Beside(path), bytes, 0);
+    }
+
     public Task<DurableFile.UnfinishedFile> Create(string path) =>
         InBackground(() => new DurableFile.UnfinishedFile(path, replaces: false));
 

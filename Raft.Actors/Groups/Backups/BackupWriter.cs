@@ -66,9 +66,8 @@ internal sealed class BackupWriter(
             ends.Add(StoredBackup.CursorOf(backup.Snapshot));
             await destination.InBackground(async () =>
             {
-                // Only the disk of the node's own data needs a reserve for its writes.
-                if (node!.Link.Tables is not null && IsBesideData(Path.GetDirectoryName(path)!))
-                    DiskPlan.CheckWriting(DiskSpace.Beside(path), backup.Snapshot.Snapshot.SizeBytes, 0);
+                if (node!.Link.Tables is not null)
+                    destination.CheckRoom(path, backup.Snapshot.Snapshot.SizeBytes);
                 await (set?.Add(backup, cancel) ?? backup.WriteTo(file.Stream, null, cancel)).ConfigureAwait(false);
                 return true;
             }).ConfigureAwait(false);
@@ -131,16 +130,13 @@ internal sealed class BackupWriter(
     private void WarnIfBesideData()
     {
         var hasWarned = _isBesideData;
-        _isBesideData = _settings.Folder is { } path && IsBesideData(path);
+        _isBesideData = _settings.Folder is { } path && destination.IsBesideData(path);
         if (_isBesideData && !hasWarned)
             log.Warning(
                 "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
                 + "and can fill it. Set raft.backup.folder to another volume, and check that it is mounted", Name,
                 _settings.Folder);
     }
-
-    private bool IsBesideData(string folder) => StoredNodes.Of(group.System.Settings.Config, group.Settings)
-        ?.Files.Any(file => Disks.AreSame(file, folder)) == true;
 
     private static void Verify(Stream file)
     {

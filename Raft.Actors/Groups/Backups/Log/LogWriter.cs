@@ -52,6 +52,7 @@ internal sealed class LogWriter(RaftGroup group, BackupDestination destination, 
         await destination.InBackground(async () =>
         {
             written.WriteList(file.Stream);
+            destination.CheckRoom(path, 0);
             return await destination.Deliver(file, path, cancel).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return (written, path, lack);

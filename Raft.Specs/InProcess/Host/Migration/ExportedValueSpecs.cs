@@ -51,7 +51,8 @@ public sealed class ExportedValueSpecs : ExportBench
     [Fact]
     public async Task EF_Core_reads_records_subclasses_and_collections_as_the_manual_says()
     {
-        Load(Deploy<Whole>(), 1, _ => new(new Leaf("a", ["x"]), (7, "b"), ["new", "vip"], [3, 1], Map(("tea", 2))));
+        Load(Deploy<Whole>(), 1, _ => new(
+            new Leaf("a", ["x"]), (7, "b"), ["new", "vip"], [3, long.MaxValue], Map(("tea", 2))));
 
         await Export();
 
@@ -59,7 +60,7 @@ public sealed class ExportedValueSpecs : ExportBench
         var row = reports.Rows.Single();
         Assert.Equal(("leaf", "a", 7), (row.Kind, row.Name, row.First));
         Assert.Equal(["new", "vip"], row.Tags);
-        Assert.Equal([3, 1], row.List);
+        Assert.Equal([3, long.MaxValue], row.List);
         Assert.Equal(new() { ["tea"] = 2 }, JsonSerializer.Deserialize<Dictionary<string, int>>(row.Map));
     }
 
@@ -86,6 +87,16 @@ public sealed class ExportedValueSpecs : ExportBench
                 """).Single().Split('|'));
         Assert.Equal(["7|x", "8|y"], Sql("SELECT item.key, item.value FROM items, json_each(ByNumber) item"));
         Assert.Equal(["""{"Ordinal":["a"]}"""], Sql("SELECT _json -> '$.Tree.Tags' FROM items"));
+    }
+
+    [Fact]
+    public async Task The_whole_row_has_every_digit_of_a_rounded_column()
+    {
+        Load(Deploy<(decimal, int)>(), 1, _ => (1234567890123456.78m, 0));
+
+        Assert.Contains("items.Item1 has rounded numbers", (await Export()).Error, StringComparison.Ordinal);
+
+        Assert.Equal(["1234567890123456.78"], Sql("SELECT _json -> '$.Item1' FROM items"));
     }
 
     [Fact]
@@ -133,10 +144,10 @@ public sealed class ExportedValueSpecs : ExportBench
 
     private sealed record WholeRow(
         [property: Column("Part_type")] string Kind, [property: Column("Part_Name")] string Name,
-        [property: Column("Pair_Item1")] int First, List<string> Tags, List<int> List, string Map);
+        [property: Column("Pair_Item1")] int First, List<string> Tags, List<long> List, string Map);
 
     private sealed record Whole(
-        Part Part, (int, string) Pair, RaftSet<string> Tags, RaftList<int> List, RaftMap<string, int> Map);
+        Part Part, (int, string) Pair, RaftSet<string> Tags, RaftList<long> List, RaftMap<string, int> Map);
 
     private sealed record Nested(
         RaftSet<string> Tags, RaftMap<int, string> ByNumber, RaftMap<DayOfWeek, RaftMap<string, RaftSet<string>>> ByDay,
