@@ -158,10 +158,12 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         if (StoredJson.AreEqual(after, stored))
             return value;
         var (path, wanted, got) = CorrectionJson.Differences(after, stored, isExact: false).First();
+        hidden ??= before is { } present ? StoredJson.Project(BytesOf(present), table.Row).Hidden : null;
         throw new FormatException(
             $"{path} would be stored as {Correction.Quote(got ?? "nothing")}, and not as "
             + Correction.Quote(wanted ?? "nothing")
-            + (hidden is null ? "" : $". The leader's release lacks {hidden}, so it can only keep that value"));
+            + (hidden is null ? "" : $". The leader's release lacks {hidden}, so it can only keep that value. To "
+                + "change it, deploy a release that has this property"));
     }
 
     private bool HasUndeclaredNull(JsonElement row, TableAccess access, BoundTable table) =>

@@ -94,8 +94,11 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
 
     private static readonly string[] Modes = ["check", "dryRun", "apply"];
 
-    /// <summary>How many equal lines precede this one in its file. Each of them has its own receipt.</summary>
-    public int Occurrence { get; init; }
+    /// <summary>
+    /// A hash of the lines before this one in its file that it builds on, or 0. It is part of the receipt, because the
+    /// same line is another step after other lines.
+    /// </summary>
+    public int Lineage { get; init; }
 
     /// <summary>In a dry run: rows as the earlier lines would have left them. Only their <c>after</c> counts.</summary>
     public Correction? Assumed { get; init; }
@@ -109,7 +112,7 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
     /// <exception cref="FormatException">The bytes are anything else.</exception>
     public static CorrectionRequest Read(ReadOnlySpan<byte> json) => Correction.Parse(json, nesting: 2, body =>
     {
-        Correction.CheckFields(body, "the request", "mode", "reason", "occurrence", "lines", "assumed");
+        Correction.CheckFields(body, "the request", "mode", "reason", "lineage", "lines", "assumed");
         var mode = Array.IndexOf(Modes, Correction.Text(body, "mode")) is >= 0 and var known
             ? (CorrectionMode)known
             : throw new FormatException($"\"mode\" must be one of {string.Join(", ", Modes)}");
@@ -121,7 +124,7 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
             throw new FormatException($"\"lines\" must have one correction, or in a check up to {MaxLines}");
         return new CorrectionRequest(mode, reason, [.. lines.EnumerateArray().Select(Correction.Read)])
         {
-            Occurrence = Correction.Number(body, "occurrence") ?? 0,
+            Lineage = Correction.Number(body, "lineage") ?? 0,
             Assumed = Correction.Field(body, "assumed") is not { } assumed ? null
                 : mode == CorrectionMode.DryRun ? Correction.Read(assumed)
                 : throw new FormatException("only a dry run can have \"assumed\""),
@@ -133,8 +136,8 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
         to.WriteStartObject();
         to.WriteString("mode", Modes[(int)Mode]);
         to.WriteString("reason", Reason);
-        if (Occurrence > 0)
-            to.WriteNumber("occurrence", Occurrence);
+        if (Lineage > 0)
+            to.WriteNumber("lineage", Lineage);
         to.WriteStartArray("lines");
         foreach (var line in Lines)
             to.WriteRawValue(line.Write().Span, skipInputValidation: true);

@@ -15,7 +15,8 @@ internal sealed class CorrectionRun(
 {
     private const int CheckedBytes = 64 << 10;
 
-    private readonly Dictionary<UInt128, int> _occurrences = [];
+    /// <summary>For each row, a hash of the last line with it and of all that this builds on.</summary>
+    private readonly Dictionary<UInt128, int> _lineages = [];
 
     /// <summary>The rows of the lines that were not applied, each with the number of the first such line.</summary>
     private readonly Dictionary<UInt128, int> _blocked = [];
@@ -47,12 +48,9 @@ internal sealed class CorrectionRun(
     /// <summary>Applies or tries a line. Call it for each line of the file, in their order.</summary>
     public async Task<CorrectionAnswer> Next(CorrectionLine line)
     {
-        var id = CorrectionJson.IdOf(line.Correction, line.Shard);
-        var occurrence = _occurrences.GetValueOrDefault(id);
-        _occurrences[id] = occurrence + 1;
         var rows = line.Correction.Rows.Select(row => CorrectionJson.IdOf(row, line.Shard)).ToList();
         var mode = isDry ? CorrectionMode.DryRun : CorrectionMode.Apply;
-        var request = new CorrectionRequest(mode, reason, [line.Correction]) { Occurrence = occurrence };
+        var request = new CorrectionRequest(mode, reason, [line.Correction]) { Lineage = Follow(line, rows) };
         var answer = rows.FindIndex(_blocked.ContainsKey) is >= 0 and var at
             ? new(
                 CorrectionOutcome.Skipped,
@@ -62,6 +60,20 @@ internal sealed class CorrectionRun(
             (CorrectionOutcome.Applied or CorrectionOutcome.AppliedEarlier or CorrectionOutcome.NoChange))
             rows.ForEach(row => _blocked.TryAdd(row, line.Number));
         return answer with { Line = line.Number, Values = null };
+    }
+
+    /// <summary>Returns the <see cref="CorrectionRequest.Lineage"/> of a line, and notes it for later ones.</summary>
+    private int Follow(CorrectionLine line, List<UInt128> rows)
+    {
+        var earlier = new CompactWriter();
+        foreach (var row in rows.Where(_lineages.ContainsKey))
+            earlier.Number(_lineages[row]);
+        var lineage = earlier.Written.IsEmpty ? 0 : HashOf(earlier);
+        var next = HashOf(earlier.Integer(CorrectionJson.IdOf(line.Correction, line.Shard)));
+        rows.ForEach(row => _lineages[row] = next);
+        return lineage;
+
+        static int HashOf(CompactWriter bytes) => 1 + (int)(CorrectionJson.HashOf(bytes) % int.MaxValue);
     }
 
     /// <summary>The first answer shows which other rows matter, because they free or take the same values.</summary>

@@ -14,6 +14,9 @@ internal sealed class Corrector(
     /// <summary>How long a line is recognised.</summary>
     public const long ReceiptMs = 30 * TimeSpan.MillisecondsPerDay;
 
+    /// <summary>The first word of a correction's name in the log.</summary>
+    public const string CommandName = "correction";
+
     private readonly CorrectionCheck _check = new(release, tables.Binding, order.Shard, history);
     private readonly CorrectionRequest _request = order.Request;
 
@@ -21,7 +24,7 @@ internal sealed class Corrector(
 
     /// <summary>What the log calls the result.</summary>
     public string Name => _request.Mode == CorrectionMode.Apply
-        ? $"correction by {order.User}: {_request.Reason}"
+        ? $"{CommandName} by {order.User}: {_request.Reason}"
         : "a trial of corrections";
 
     /// <summary>Returns the bytes of a <see cref="CorrectionAnswer"/>.</summary>
@@ -107,7 +110,7 @@ internal sealed class Corrector(
         var conflict = found.Find(one => !AreEqual(one.Json, one.Row.Before));
         var changed = found.FindAll(one => !AreEqual(one.Row.Before, one.Row.After, isExact: true));
         var receipt = Receipts.OfCorrection(
-            tables, CorrectionJson.IdOf(_request.Lines[0], order.Shard), _request.Occurrence, clockMs, ReceiptMs);
+            tables, CorrectionJson.IdOf(_request.Lines[0], order.Shard), _request.Lineage, clockMs, ReceiptMs);
         if (receipt.Exists())
             return new(CorrectionOutcome.AppliedEarlier, conflict is not null || changed.Count == 0 ? null
                 : "it was applied earlier, and its rows have the old values again. To repeat it, change its \"note\"");

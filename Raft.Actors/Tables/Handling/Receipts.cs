@@ -37,9 +37,9 @@ internal sealed class Receipts(
     }
 
     /// <summary>The receipt of a line of corrections. It has the name of no command, because none is empty.</summary>
-    public static Receipts OfCorrection(TableTransaction tables, UInt128 id, int occurrence, long clockMs, long keepMs)
+    public static Receipts OfCorrection(TableTransaction tables, UInt128 id, int lineage, long clockMs, long keepMs)
     {
-        var name = new CompactWriter().Byte(ByKey).Text("").Integer(id).Number(occurrence);
+        var name = new CompactWriter().Byte(ByKey).Text("").Integer(id).Number(lineage);
         return new(tables, Row.Key(TableHead.Receipts, name.Written), "", new(""), clockMs, keepMs);
     }
 

@@ -102,6 +102,7 @@ public sealed class CorrectionCheckSpecs : CorrectionBench
         var noted = Old.Replace("}", ",'Note':'kept'}");
 
         Assert.Contains("release lacks items.Note", Invalid(Line(Row(1, noted, noted.Replace("kept", "new")))));
+        Assert.Contains("release lacks items.Note", Invalid(Line(Row(1, noted, noted.Replace("kept", "")))));
         Assert.Contains("release lacks items.Note", Invalid(Line(Row(9, null, noted))));
         Assert.Contains("'after' lacks $.Note", Invalid(Line(Row(1, noted, Old))));
         Assert.Contains("would lose", Conflict(Line(Row(1, noted, null), Row(9, null, Old))));

@@ -70,6 +70,15 @@ public sealed class CorrectionSpecs : CorrectionBench
     }
 
     [Fact]
+    public void A_line_of_an_earlier_file_applies_again_after_another_line_with_its_row()
+    {
+        Correct(Age(1, 2));
+
+        Assert.Equal([Applied, Applied], Correct(Age(2, 1), Age(1, 2)));
+        Assert.Equal(2, Read(() => _users[1].Age));
+    }
+
+    [Fact]
     public void An_edited_file_applies_only_its_new_lines()
     {
         Correct(Age(1, 2), Age(2, 1));

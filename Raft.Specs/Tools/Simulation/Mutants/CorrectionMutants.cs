@@ -19,8 +19,8 @@ internal static class CorrectionMutants
         new("corrections: a dry run changes rows", nameof(Corrector),
             "if (IsDry || answer.Outcome", "if (answer.Outcome") { Spec = Rows },
         new("corrections: a line leaves no receipt", nameof(Corrector), "receipt.Keep(default);", "") { Spec = Rows },
-        new("corrections: equal lines share a receipt", nameof(CorrectionRun), "occurrence + 1", "occurrence")
-        { Spec = Rows },
+        new("corrections: equal lines share a receipt", nameof(CorrectionRun),
+            "earlier.Written.IsEmpty ? 0 : HashOf(earlier)", "0") { Spec = Rows },
         new("corrections: a missing row counts as deleted", nameof(Corrector),
             "&& found.Any(one => one.Old is not null)", "") { Spec = Rows },
         new("corrections: rows cannot swap unique values", nameof(Corrector),
