@@ -35,7 +35,7 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
         var all = Backups().ToList();
         var obsolete = BackupRotation.Obsolete(latest, all, keep).ToList();
         obsolete.ForEach(backup => File.Delete(Path.Combine(path, backup.Name)));
-        foreach (var log in BackupRotation.ObsoleteLogs(latest, all.Except(obsolete), Logs()))
+        foreach (var log in BackupRotation.ObsoleteLogs(latest, [.. all.Except(obsolete)], keep, Logs()))
             File.Delete(Path.Combine(path, log));
         return all.Count(other => !BackupRotation.HaveOneHistory(latest, other)
             && other.Name.EndsWith(_label + Extension, StringComparison.Ordinal));
@@ -59,6 +59,11 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     /// <param name="counts">Selects the backups by their first record.</param>
     public DateTimeOffset? LastTime(DateTimeOffset now, Predicate<LedgerSnapshot> counts) =>
         Backups().Where(backup => counts(backup.Records[0])).Select(TimeOf).Where(time => time <= now).Max();
+
+    /// <summary>The path of the full backup with the latest name, or null.</summary>
+    public string? LastPath() => Directory.Exists(path)
+        ? Directory.EnumerateFiles(path, Start + _label + Extension).Max(StringComparer.Ordinal)
+        : null;
 
     /// <summary>How far the log backup in this folder has come.</summary>
     public LogEnds EndsOfLog(int shards) => Directory.Exists(path)

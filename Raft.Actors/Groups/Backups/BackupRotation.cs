@@ -43,19 +43,24 @@ internal static class BackupRotation
 
     /// <summary>
     /// The log files to delete: those of the newest backup's history that end before all its remaining backups. A
-    /// later file without entries stays too, because it proves a time.
+    /// later file without entries stays too, because it proves a time. After the restore of one shard, the others still
+    /// need their log since the earlier backups, until there are as many new ones as are kept.
     /// </summary>
     /// <param name="newest">The backup that has just been verified and stored.</param>
     /// <param name="remaining">The backups that stay in its folder.</param>
+    /// <param name="keep">How many backups of one history stay.</param>
     /// <param name="logs">The log files in that folder.</param>
     public static IEnumerable<string> ObsoleteLogs(
-        BackupFile newest, IEnumerable<BackupFile> remaining, IEnumerable<(string Name, LogFile File)> logs)
+        BackupFile newest, List<BackupFile> remaining, int keep, IEnumerable<(string Name, LogFile File)> logs)
     {
-        var kept = remaining.Where(backup => HaveOneHistory(newest, backup)).Append(newest).ToList();
+        var kept = remaining.Where(backup => HaveOneHistory(newest, backup)).Append(newest)
+            .DistinctBy(backup => backup.Name).ToList();
+        var earlier = remaining.Where(_ => kept.Count < keep).SelectMany(backup => backup.Records).ToList();
         var oldestName = kept.Select(backup => backup.Name).Min(StringComparer.Ordinal);
         var oldest = newest.Records.Select((record, shard) => StoredBackup.CursorOf(record) with
         {
-            Index = kept.Min(backup => backup.Records[shard].Snapshot.Index),
+            Index = kept.Select(backup => backup.Records[shard])
+                .Concat(earlier.Where(other => HaveOneHistory(record, other))).Min(one => one.Snapshot.Index),
         }).ToList();
         return from log in logs
                where string.CompareOrdinal(log.Name, oldestName) < 0 && log.File.Sections.All(section =>

@@ -20,8 +20,8 @@ internal sealed class LogBackup(
     private readonly MemberCalls _calls = new(self);
     private readonly int _shards = group.Link.Shard?.Count ?? 1;
 
-    // Null unless this process has stored the last file.
-    private (LogEnds Ends, string Path)? _own;
+    // Null unless this process has stored the last file. The ends hold while that and the last full backup exist.
+    private (LogEnds Ends, string[] Paths)? _own;
     private IReadOnlyList<LogCursor>? _heard, _backup;
     private bool _hasFailed;
 
@@ -64,13 +64,14 @@ internal sealed class LogBackup(
         var (written, failure) = await destination.Try(
             async cancel =>
             {
-                var ends = await destination.InBackground(() =>
-                    own is { } last && (!destination.IsFolder || File.Exists(last.Path)) ? last.Ends
+                var (backup, ends) = await destination.InBackground(() => (
+                    destination.IsFolder ? destination.Folder.LastPath() : null,
+                    own is { } last && (!destination.IsFolder || last.Paths.All(File.Exists)) ? last.Ends
                     : destination.IsFolder ? destination.Folder.EndsOfLog(_shards)
-                    : LogEnds.From(heard, _shards)).ConfigureAwait(false);
+                    : LogEnds.From(heard, _shards))).ConfigureAwait(false);
                 var (file, path, lack) = await new LogWriter(group, destination, _calls)
                     .Write(ends == own?.Ends ? stored! : CursorsOf(ends), leader, time, cancel).ConfigureAwait(false);
-                return new Written(lack) { Stored = (ends, file, path) };
+                return new Written(lack) { Stored = (ends, file, backup is null ? [path] : [path, backup]) };
             },
             stop).ConfigureAwait(false);
         self.Tell(written ?? new Written(failure), ActorRefs.NoSender);
@@ -78,8 +79,8 @@ internal sealed class LogBackup(
 
     public void End(Written written, TimeSpan now)
     {
-        if (written.Stored is var (ends, file, path))
-            Note(ends, file, path);
+        if (written.Stored is var (ends, file, paths))
+            Note(ends, file, paths);
         if (written.Failure is not { } reason)
             schedule.Succeeded(now);
         else
@@ -93,18 +94,18 @@ internal sealed class LogBackup(
         _hasFailed = written.Failure is not null;
     }
 
-    private void Note(LogEnds ends, LogFile file, string path)
+    private void Note(LogEnds ends, LogFile file, string[] paths)
     {
         var gaps = ends.Stored(file);
         ends.BackedUp(_backup ?? []);           // it may have ended while the folder was read
-        _own = (ends, path);
+        _own = (ends, paths);
         if (gaps.Count == 0)
             return;
         group.Link.Health.LogGaps += gaps.Count;
         log.Warning(
             "The log backup of {0} has a gap before {1}, because no member has those entries any more. The times "
             + "within it cannot be restored. A full backup protects the later ones",
-            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(path));
+            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(paths[0]));
     }
 
     private LogCursor[] CursorsOf(LogEnds ends) => [.. Enumerable.Range(0, _shards).Select(shard => ends[shard])];
@@ -116,6 +117,6 @@ internal sealed class LogBackup(
     /// <summary>The end of a try. A file can be stored although it lacks a shard.</summary>
     internal sealed record Written(string? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public (LogEnds Ends, LogFile File, string Path)? Stored { get; init; }
+        public (LogEnds Ends, LogFile File, string[] Paths)? Stored { get; init; }
     }
 }

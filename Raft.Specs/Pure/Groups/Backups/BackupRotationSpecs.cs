@@ -1,4 +1,5 @@
 using Raft.Actors.Backups;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Groups.Backups;
@@ -58,6 +59,22 @@ public sealed class BackupRotationSpecs
             folder = [.. folder.Except(BackupRotation.Obsolete(folder[^1], folder, keep: 2))];
             return string.Join(' ', folder.Select(backup => backup.Name));
         }
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    public void After_the_restore_of_one_shard_the_log_of_another_stays_as_long_as_it_would_have(int keep, bool isGone)
+    {
+        var before = new BackupFile("1", [Record(1, 10), Record(2, 10)], default);
+        var after = new BackupFile("3", [Record(1, 30), Record(3, 30)], default);
+        var between = new LogFile("bank", 2,
+        [
+            .. after.Records.Select((record, shard) =>
+                new LogSection(shard, StoredBackup.CursorOf(record).History, 20, 25)),
+        ]);
+
+        Assert.Equal(isGone, BackupRotation.ObsoleteLogs(after, [before, after], keep, [("2", between)]).Any());
     }
 
     private static LedgerSnapshot Record(long history, long index) => new(

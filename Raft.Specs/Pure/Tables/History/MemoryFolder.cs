@@ -50,7 +50,7 @@ internal sealed class MemoryFolder
     {
         var latest = Backups.Find(one => one.Name == newest)!;
         BackupRotation.Obsolete(latest, Backups, keep).ToList().ForEach(one => Bytes.Remove(one.Name));
-        BackupRotation.ObsoleteLogs(latest, Backups, Logs).ToList().ForEach(name => Bytes.Remove(name));
+        BackupRotation.ObsoleteLogs(latest, Backups, keep, Logs).ToList().ForEach(name => Bytes.Remove(name));
     }
 
     /// <summary>Rolls a history forward, as the commands do.</summary>

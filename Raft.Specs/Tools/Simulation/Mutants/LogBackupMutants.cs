@@ -1,6 +1,7 @@
 using Raft.Actors.Backups;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Specs.Pure.Groups.Backups;
 using Raft.Specs.Pure.Groups.Backups.Log;
 using Raft.Specs.Pure.Tables.History;
 
@@ -33,6 +34,8 @@ internal static class LogBackupMutants
             "&& section.Last <= first.Index", "") { Spec = Rolled },
         new("log backup: rotation keeps only what the newest backup needs", nameof(BackupRotation),
             "remaining.Where(backup => HaveOneHistory(newest, backup))", "remaining.Take(0)") { Spec = Rolled },
+        new("log backup: the restore of one shard ends the log of the others", nameof(BackupRotation),
+            "kept.Count < keep", "keep < 0") { Spec = nameof(BackupRotationSpecs) },
         new("log backup: a time after the last file gives its end", nameof(ShardHistory),
             "one => one.ProvenMs >= utcMs", "one => one.Last == LastIndex") { Spec = Rolled },
         new("log backup: a missing file is passed over", nameof(ShardHistory),
