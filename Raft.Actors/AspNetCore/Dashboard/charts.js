@@ -1,6 +1,6 @@
 // The timeline of the leaders, the list of events, and two small graphs.
 
-import { byId, clock, count, el, setText, set, svg, tint } from "./dom.js";
+import { byId, clock, count, el, moment, setText, set, svg, tint } from "./dom.js";
 
 const LANE = 26;
 const LABEL = 62;
@@ -45,7 +45,7 @@ export class Timeline {
       return;
     this.shown = newest;
     this.list.replaceChildren(...model.events.map((event) =>
-      el("li", { class: `${event.kind} ${tint(event.term)}` }, el("time", {}, clock(event.t)), el("span", {}, event.text))));
+      el("li", { class: `${event.kind} ${tint(event.term)}` }, el("time", { title: moment(event.t) }, clock(event.t)), el("span", {}, event.text))));
   }
 }
 

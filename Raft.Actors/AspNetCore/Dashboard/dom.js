@@ -74,6 +74,9 @@ export const tint = (term) => `t${term % 8}`;
 /** A time of day with seconds. */
 export const clock = (ms) => new Date(ms).toLocaleTimeString("en-GB");
 
+/** A date and a time with its zone, as the raft command accepts it. */
+export const moment = (time) => new Date(time).toLocaleString("sv", { timeZoneName: "shortOffset" });
+
 /** Whether the user prefers reduced motion. */
 export const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 

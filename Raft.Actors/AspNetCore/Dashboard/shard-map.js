@@ -1,6 +1,6 @@
 // The shards of a set by hosts and zones: who leads, who has a replica, what moves, and each shard's size and load.
 
-import { count, el, replace, setText, size } from "./dom.js";
+import { count, el, moment, replace, setText, size } from "./dom.js";
 import { updateRows } from "./list.js";
 
 const ROWS = 32;
@@ -59,7 +59,7 @@ export class ShardMap {
     const finished = placement?.recentMoves ?? [];
     this.recent.hidden = finished.length === 0;
     replace(this.finished, finished, (move) =>
-      el("li", {}, el("time", { datetime: move.ended }, new Date(move.ended).toLocaleString("sv", { timeZoneName: "shortOffset" })), " ", moveText(move)));
+      el("li", {}, el("time", { datetime: move.ended }, moment(move.ended)), " ", moveText(move)));
     this.shown = { shards, hosts, moves: placement?.moves ?? [], isPlaced: Boolean(placement) };
     this.#draw();
   }

@@ -71,10 +71,13 @@ internal sealed class BackupListing
             from section in log.Sections
             where !backups.Contains(section.History) && (log.Name == name || GroupOf(log, section) == name)
             select section.History;
+        var all = whole.Select(parts => parts.ConvertAll(part => part.History)).DistinctBy(GroupHistory.IdOf).ToList();
         return
         [
-            .. whole.Select(parts => parts.ConvertAll(part => part.History)).DistinctBy(GroupHistory.IdOf)
-                .Select(ids => new GroupHistory(name, ids, ids.ConvertAll(id => shards[id]), damaged)),
+            .. all.Select((ids, at) => new GroupHistory(name, ids, ids.ConvertAll(id => shards[id]), damaged)
+            {
+                IsSplit = all.Skip(at + 1).Any(later => later.Intersect(ids).Any()),
+            }),
             .. unbased.Distinct().Select(id => new GroupHistory(name, [id], [], damaged)),
         ];
     }

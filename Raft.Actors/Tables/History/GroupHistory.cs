@@ -14,6 +14,9 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
     /// <summary>Its name for operators. That of a single group is the one in its status.</summary>
     public string Id => IdOf(Ids);
 
+    /// <summary>Whether some of its shards were restored, while the others went on in a later history.</summary>
+    public bool IsSplit { get; init; }
+
     public bool IsSet => Shards is [var first, ..] && first.Name != Name;
 
     public bool HasTables => Shards.Exists(one => one.HasTables) || Shards.Count == 0;

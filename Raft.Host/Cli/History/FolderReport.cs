@@ -15,7 +15,8 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
 
     public int Run(string? group)
     {
-        var histories = folder.HistoriesOf(group).Select(Describe).ToList();
+        var all = folder.HistoriesOf(group);
+        var histories = all.ConvertAll(one => Describe(one, all.FindAll(other => other.Name == one.Name)));
         var damaged = folder.Listing.Damaged.ToList();
         var isValid = damaged.Count == 0 && histories.TrueForAll(one => one["problems"]!.AsArray().Count == 0);
         if (asJson)
@@ -25,7 +26,10 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
                 ["histories"] = new JsonArray([.. histories]),
                 ["damaged"] = ArrayOf(damaged),
             }.ToJsonString());
-        Output.WriteLine(isValid ? "all files are valid" : "the folder is NOT valid: see above");
+        var hasGap = all.Exists(one => one.Shards.Count == 0 || one.Shards.Exists(shard => shard.Spans.Count > 1));
+        Output.WriteLine(!isValid ? "the folder is NOT valid: see above"
+            : hasGap ? "all files are valid, but some times cannot be restored: see above"
+            : "all files are valid");
         return isValid ? ExitCode.Done : ExitCode.Usage;
     }
 
@@ -34,10 +38,12 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
     private static string PositionsOf(ShardHistory shard) => string.Join(" and ", shard.Spans.Select(span =>
         $"{shard.PositionAt(span.Backups[0].Index)} to {shard.PositionAt(span.Last)}"));
 
-    private JsonObject Describe(GroupHistory history)
+    private JsonObject Describe(GroupHistory history, List<GroupHistory> ofItsGroup)
     {
         Output.WriteLine($"{history.Name}, history {history.Id}, can restore {history.TimesInWords}");
-        List<string> problems = [];
+        List<string> problems = ofItsGroup.Exists(one => one.Shards.Count > 0)
+            ? []
+            : [$"the folder has no full backup of {history.Name}, so its log files are of no use"];
         foreach (var (id, shard) in history.Ids.Zip(history.Shards))
         {
             if (!_checked.TryGetValue(id, out var result))

@@ -103,6 +103,10 @@ internal sealed class HistoryFolder
     public async Task<FileStream> BackupAt(
         GroupHistory history, RestorePoint point, (RestorePoint Since, Action<int, LoggedCommand> Add)? changes = null)
     {
+        if (history.IsSplit && point == RestorePoint.Latest)
+            throw new InvalidDataException(
+                $"history {history.Id} has no latest state, because some shards were restored and the others went on. "
+                + $"Name a time with --at. The files can restore {history.TimesInWords}");
         var since = changes is { } wanted ? history.IndexesAt(wanted.Since.Before()) : null;
         var (indexes, file) = (history.IndexesAt(point, since), OwnFile.Nameless(Path.GetTempPath()));
         try
@@ -116,8 +120,8 @@ internal sealed class HistoryFolder
                 times.Add(backup.Snapshot.TakenMs);
             }
 
-            if (point.UtcMs is null && times.Min() is > 0 and var time)
-                Verb.WriteError(_line, $"this is the state of {RestorePoint.TextOf(time)}" + (point.Positions is null
+            if (point.UtcMs is null && times.Min() > 0)
+                Verb.WriteError(_line, StateOf(history, times) + (point.Positions is null
                     ? ", where the files end. If there were later writes, look for later files"
                     : ""));
             return file;
@@ -130,6 +134,11 @@ internal sealed class HistoryFolder
     }
 
     public void ThrowIfStopped() => _cancel.ThrowIfCancellationRequested();
+
+    private static string StateOf(GroupHistory history, List<long> times) => times.Min() == times.Max()
+        ? $"this is the state of {RestorePoint.TextOf(times[0])}"
+        : $"the shards are from different times, between {RestorePoint.TextOf(times.Min())} for "
+            + $"{history.Shards[times.IndexOf(times.Min())].Name} and {RestorePoint.TextOf(times.Max())}";
 
     private Backup Roll(ShardHistory shard, long since, long last, RestorePoint point, Action<int, LoggedCommand>? add)
     {

@@ -18,7 +18,8 @@ internal sealed class UndoVerb : Verb
 
     private readonly Option<string[]> _commands = new("--command")
     {
-        Description = "Only the commands with this stored name, as _changes shows it. You can repeat the option",
+        Description = "Only the commands with this stored name, as _changes shows it. You can repeat the option. "
+            + "Corrections are taken back only with --command correction",
         HelpName = "NAME",
     };
 
@@ -66,7 +67,7 @@ internal sealed class UndoVerb : Verb
             var since = history.IndexesAt(from.Before());
             var (until, ends) = (history.IndexesAt(to, since), history.IndexesAt(RestorePoint.Latest, since));
             using var file = new DurableFile.UnfinishedFile(path, replaces: false);
-            var run = new UndoRun(line, folder, line.GetValue(_commands) ?? [], file.Stream);
+            var run = new UndoRun(line, folder, line.GetValue(_commands) ?? [], to, file.Stream);
             foreach (var (at, shard) in history.Shards.Index())
                 run.Add(shard, since[at], until[at], ends[at]);
             if (run.Lines > 0)
@@ -75,11 +76,17 @@ internal sealed class UndoVerb : Verb
         }
     }
 
-    private sealed class UndoRun(ParseResult line, HistoryFolder folder, string[] commands, Stream file)
+    private sealed class UndoRun(
+        ParseResult line, HistoryFolder folder, string[] commands, RestorePoint to, Stream file)
     {
         private readonly SortedSet<string> _seen = new(StringComparer.Ordinal);
         private readonly HashSet<string> _unmatched = [.. commands];
-        private long _undone, _kept, _split;
+
+        /// <summary>The end of the whole minute or second in <c>--to</c>, which the operator may have meant.</summary>
+        private readonly long? _unitEndMs =
+            to.UtcMs % 60_000 == 0 ? to.UtcMs + 60_000 : to.UtcMs % 1000 == 0 ? to.UtcMs + 1000 : null;
+
+        private long _undone, _kept, _split, _justAfter;
 
         public long Lines { get; private set; }
 
@@ -91,7 +98,12 @@ internal sealed class UndoVerb : Verb
             using var tables = new RolledTables(shard, shard.BackupUpTo(since), folder.Files);
             tables.RollTo(since);
             tables.RollTo(until, command => plan.Add(command, IsChosen(command)));
-            tables.RollTo(plan.Count == 0 ? until : end, command => plan.Add(command, isChosen: false));
+            tables.RollTo(plan.Count == 0 && _unitEndMs is null ? until : end, command =>
+            {
+                plan.Add(command, isChosen: false);
+                _justAfter += command.UtcMs > 0 && command.UtcMs < _unitEndMs && !command.IsBackground
+                    && command.Rows.Count > 0 && Matches(command) ? 1 : 0;
+            });
             var (lines, place) = (new UndoLines(shard, tables.Tables), shard.Shard is null ? "" : $"{shard.Name}: ");
             foreach (var step in plan.Steps(tables.Tables))
             {
@@ -112,32 +124,45 @@ internal sealed class UndoVerb : Verb
         public int Report(string path, string group, long endMs)
         {
             var names = _seen.Count == 0 ? "" : $". It has: {string.Join(", ", _seen)}";
+            if (_justAfter > 0)
+                WriteError(line, $"--to means {RestorePoint.TextOf(to.UtcMs!.Value)}, so {_justAfter} more such "
+                    + $"commands before {RestorePoint.TextOf(_unitEndMs!.Value)} stay. Give that time to include them");
             if (_undone + _kept == 0)
                 throw new InvalidDataException($"no such command has changed anything in that range{names}");
             foreach (var name in _unmatched)
                 WriteError(line, $"that range has no command {name}{names}");
             if (_split > 0)
                 WriteError(line, $"{_split} of the commands need several lines, because their rows exceed the size of "
-                    + "one command. Each line applies by itself, so run the file until all of them have");
+                    + "one command. Each line applies by itself, so a conflict leaves its command partly undone");
             Output.WriteLine(
-                (Lines == 0 ? $"{path} is not written, because there is no row to change back"
+                (Lines == 0 && _kept > 0 ? $"{path} is not written, because no command can be taken back as a whole"
+                    : Lines == 0 ? $"{path} is not written, because there is no row to change back"
                     : $"{path} takes back {_undone} of {_undone + _kept} commands, in {Lines} lines")
                 + (endMs > 0 ? $". The log ends at {RestorePoint.TextOf(endMs)}" : ""));
             if (Lines > 0)
                 WriteError(line, $"nothing has changed yet. Apply it soon: {CommandLine.ProgramName} correct {path} "
                     + $"--group {group} --reason TEXT, first with --dry-run");
+            if (_kept > 0)
+                WriteError(line, "to correct the rows of the commands that stay, follow \"A wrong command or release "
+                    + "has damaged rows\" in the runbook");
             return _kept == 0 ? ExitCode.Done : ExitCode.NotFound;
         }
 
         /// <summary>A correction's name goes on with its user and its reason.</summary>
+        private static bool IsNamed(LoggedCommand command, string name) =>
+            command.Name == name || command.Name.StartsWith($"{name} ", StringComparison.Ordinal);
+
+        /// <summary>A second undo of the same range must not take back what the first has repaired.</summary>
+        private bool Matches(LoggedCommand command) => commands.Length == 0
+            ? !IsNamed(command, $"{Corrector.CommandName} by")
+            : Array.Exists(commands, name => IsNamed(command, name));
+
         private bool IsChosen(LoggedCommand command)
         {
             if (_seen.Count < MostShownNames && !command.IsBackground && command.Rows.Count > 0)
                 _seen.Add(command.Name);
-            var name = Array.Find(
-                commands, one => command.Name == one || command.Name.StartsWith($"{one} ", StringComparison.Ordinal));
-            _unmatched.Remove(name ?? "");
-            return commands.Length == 0 || name is not null;
+            _unmatched.RemoveWhere(name => IsNamed(command, name));
+            return Matches(command);
         }
     }
 }

@@ -35,10 +35,12 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
         // It deletes the paid orders, and takes the price of the others.
         var release = OrderService.Compile(
             _shop.Folder,
-            "/*index*/", """[RaftType("reprice")] public sealed record Reprice(string Id) : IRaftCommand;""",
+            "/*index*/",
+            """[RaftType("reprice")] public sealed record Reprice(string Id, string? Also) : IRaftCommand;""",
             "/*steps*/", """
                 Command((Reprice one) =>
                 {
+                    orders.Remove(one.Also ?? "");
                     if (orders[one.Id].Stage == Stage.Paid)
                         orders.Remove(one.Id);
                     else
@@ -78,12 +80,12 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
     private async Task TakeBackAMistake()
     {
         var (from, ids) = (Now, _shop.Acknowledged.Keys.ToList());
-        foreach (var id in ids)
-            await _shop.Post("reprice", new { id });
+        var (edited, deleted) = (FirstIn("Open"), FirstIn("Paid"));
+        foreach (var id in ids.Except([deleted]))
+            await _shop.Post("reprice", new { id, also = id == edited ? deleted : null });
         var to = Now;
 
-        // Later work on a damaged row must stay, and only its price return.
-        var edited = ids.First(id => $"{_shop.Acknowledged[id]["stage"]}" == "Open");
+        // Later work on a damaged row must stay, and only its price return, with the row that was deleted beside it.
         var reply = (await _shop.Post("refund", new { id = edited }))["order"]!.AsObject();
         reply["net"] = _shop.Acknowledged[edited]["net"]!.DeepClone();
         _shop.Acknowledged[edited] = reply;
@@ -92,8 +94,17 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
         Assert.Matches($"reprice\\|.*\\|{ids.Count}\n", await Type(from, to));
         Assert.Contains($"\"{edited}\" since", await Type(from, to));
         await Reaches(Now);
-        await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue());
+        await File.WriteAllTextAsync(
+            Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue().Replace("2027-01-31 14:05", to));
         await Type(from, to);
+
+        // Undoing the same range again leaves the corrections alone.
+        await Reaches(Now);
+        var again = await CliRun.Run(
+            "undo", Backups, "--from", from, "--to", "latest", "--output", Path.Combine(_shop.Folder, "again.jsonl"));
+        Assert.Matches("reprice at .* cannot be taken back: correction by", again.Output);
+
+        string FirstIn(string stage) => ids.First(id => $"{_shop.Acknowledged[id]["stage"]}" == stage);
     }
 
     private Task Reaches(string time) => Wait.Until("the log backup has that time", () => Has(time));

@@ -53,6 +53,9 @@ public sealed class PlacedUndoSpecs
         await Wait.For(
             "the new history has a backup", () => CliRun.Run("verify", folder),
             listed => listed.Code == 0 && listed.Output.Split("can restore 2").Length == 3);
+        var old = (await CliRun.Run("verify", folder)).Output.Split("history ")[1][..16];
+        var split = await CliRun.Run("export", folder, "--history", old, "--output", $"{set.Shop.Folder}/old.db");
+        Assert.Contains("has no latest state", split.Error);
 
         IRaftClient<Notes> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Notes>>();
 

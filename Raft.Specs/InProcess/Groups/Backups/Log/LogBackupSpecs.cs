@@ -106,6 +106,36 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    public async Task Log_files_without_their_full_backup_are_not_valid_and_get_a_new_one()
+    {
+        Start(nodes: 1);
+        Write(5);
+        _ward.Pass(30);
+
+        File.Delete(Assert.Single(Backups));
+
+        Assert.Contains("no full backup", (await Raft(2, "verify", Place)).Output);
+        _ward.Pass(30);
+        Assert.Equal("5", await Export("--at", "latest"));
+    }
+
+    [Fact]
+    public async Task Undo_tells_of_commands_in_the_rest_of_the_second_at_which_its_range_ends()
+    {
+        Start(nodes: 1);
+        var from = Now;
+        Write(1);
+        _ward.Pass(2 - (_ward.Cluster.UtcNow.Millisecond / 1000.0) + 0.2);
+        var to = $"{Now[..^5]}Z";
+        Write(2);
+        _ward.Pass(20);
+
+        var undo = await Raft(0, "undo", Place, "--from", from, "--to", to, "--output", NewFile());
+
+        Assert.Contains("so 2 more such commands", undo.Error);
+    }
+
+    [Fact]
     public async Task Commands_outrun_a_volume_that_is_away_and_then_a_delay_and_a_gap_are_reported()
     {
         using var metrics = new MetricsText(NodeMetrics.MeterName);
