@@ -9,7 +9,9 @@ namespace Raft.AspNetCore;
 /// Adds the library's collections and the names of subclasses to an application's contracts. A converter would hide the
 /// items of a collection from OpenAPI, so these get the contracts that generated code uses for immutable collections.
 /// </summary>
-internal sealed class StoredTypeResolver(IJsonTypeInfoResolver inner) : IJsonTypeInfoResolver
+/// <param name="inner">The application's contracts.</param>
+/// <param name="refusesLoss">Whether they get the <see cref="LossChecks"/>.</param>
+internal sealed class StoredTypeResolver(IJsonTypeInfoResolver inner, bool refusesLoss) : IJsonTypeInfoResolver
 {
     /// <summary>Each method is called with the real types of the items in place of <c>int</c>.</summary>
     private static readonly Dictionary<Type, Func<JsonSerializerOptions, JsonTypeInfo>> Collections = new()
@@ -32,12 +34,11 @@ internal sealed class StoredTypeResolver(IJsonTypeInfoResolver inner) : IJsonTyp
         }
 
         var contract = inner.GetTypeInfo(type, options);
-        if (contract is not null && JsonContracts.HasMembers(contract))
-        {
-            NameSubclasses(contract);
+        if (contract is null || !JsonContracts.HasMembers(contract))
+            return contract;
+        NameSubclasses(contract);
+        if (refusesLoss)
             LossChecks.AddTo(contract);
-        }
-
         return contract;
     }
 

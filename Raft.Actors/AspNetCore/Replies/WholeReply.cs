@@ -13,8 +13,8 @@ using Raft.Actors.Machines;
 namespace Raft.AspNetCore;
 
 /// <summary>
-/// The response for a reply of which ASP.NET Core's usual options would silently leave out values. It is whole even if
-/// the application has not called <see cref="RaftJsonOptions.AddRaftTypes"/>.
+/// The response for a reply of which ASP.NET Core's usual options would silently leave out public fields or the names
+/// of subclasses. It has them even if the application has not called <see cref="RaftJsonOptions.AddRaftTypes"/>.
 /// </summary>
 internal sealed class WholeReply : IResult, IStatusCodeHttpResult, IValueHttpResult
 {
@@ -39,7 +39,8 @@ internal sealed class WholeReply : IResult, IStatusCodeHttpResult, IValueHttpRes
     {
         var own = httpContext.RequestServices.GetService<IOptions<JsonOptions>>()?.Value.SerializerOptions
             ?? JsonSerializerOptions.Web;
-        var whole = Completed.GetValue(own, static options => new JsonSerializerOptions(options).AddRaftTypes());
+        var whole = Completed.GetValue(
+            own, static options => RaftJsonOptions.Complete(new(options), refusesLoss: false));
 
         // As in ASP.NET Core, a reply has the name of its subclass only if the application's options ask for that.
         var isNamed = Value.GetType() != _declared

@@ -74,26 +74,6 @@ public sealed partial class HttpJsonSpecs
     }
 
     [Fact]
-    public void A_value_that_a_record_cannot_take_is_refused_with_the_remedy()
-    {
-        IsRefused<Money>("""{"cents":5}""");
-        IsRefused<Money>("""{"rate":5}""");
-        IsRefused<RaftList<Line>>("""[{"count":2,"owner":7}]""");
-        IsRefused<Line>("""{"twice":5,"count":2}""");
-        Assert.Equal(new(2), Read<Line>("""{"twice":4,"count":2,"owner":0,"half":9}"""));
-        Assert.Equal(new(5), Read<MarkedMoney>("""{"cents":5}"""));
-
-        static void IsRefused<T>(string json) => Assert.Contains(
-            "[JsonConstructor]", Assert.Throws<JsonException>(() => Read<T>(json)).Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_type_whose_converter_is_missing_is_not_written_as_an_empty_object() => Assert.Contains(
-        "Iban has no public data",
-        Assert.Throws<InvalidOperationException>(() => JsonSerializer.Serialize((1, new Iban("DE89")), Web)).Message,
-        StringComparison.Ordinal);
-
-    [Fact]
     public void A_tree_can_be_as_deep_as_in_storage()
     {
         var tree = Enumerable.Range(0, 120).Aggregate(new Tree([]), (child, _) => new([child]));
@@ -151,35 +131,6 @@ public sealed partial class HttpJsonSpecs
 
     private static RaftMap<TKey, TValue> Map<TKey, TValue>(TKey key, TValue value)
         where TKey : notnull => new([KeyValuePair.Create(key, value)]);
-
-    private readonly struct Money(long cents, int rate)
-    {
-        public readonly int Rate = rate;
-
-        public long Cents { get; } = cents;
-    }
-
-    private readonly record struct MarkedMoney
-    {
-        [JsonConstructor]
-        public MarkedMoney(long cents) => Cents = cents;
-
-        public long Cents { get; }
-    }
-
-    private sealed record Line(int Count)
-    {
-        public int Twice { get; } = 2 * Count;
-
-        public int Half => Count / 2;
-
-        public int Owner { get; internal init; }
-    }
-
-    private sealed class Iban(string text)
-    {
-        public override string ToString() => text;
-    }
 
     private sealed record Tree(RaftList<Tree> Children);
 
