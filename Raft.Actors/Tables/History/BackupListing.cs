@@ -71,6 +71,7 @@ internal sealed class BackupListing
             from section in log.Sections
             where !backups.Contains(section.History) && (log.Name == name || GroupOf(log, section) == name)
             select section.History;
+        var last = _logs.FindLast(log => log.Name == name || log.Sections.Any(one => GroupOf(log, one) == name));
         var all = whole.Select(parts => parts.ConvertAll(part => part.History)).DistinctBy(GroupHistory.IdOf).ToList();
         return
         [
@@ -78,7 +79,10 @@ internal sealed class BackupListing
             {
                 IsSplit = all.Skip(at + 1).Any(later => later.Intersect(ids).Any()),
             }),
-            .. unbased.Distinct().Select(id => new GroupHistory(name, [id], [], damaged)),
+            .. unbased.Distinct().Select(id => new GroupHistory(name, [id], [], damaged)
+            {
+                LacksBackup = last!.Sections.Any(section => section.History == id),
+            }),
         ];
     }
 

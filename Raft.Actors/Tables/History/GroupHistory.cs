@@ -17,6 +17,9 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
     /// <summary>Whether some of its shards were restored, while the others went on in a later history.</summary>
     public bool IsSplit { get; init; }
 
+    /// <summary>Whether the latest log file belongs to it, although it has no full backup.</summary>
+    public bool LacksBackup { get; init; }
+
     public bool IsSet => Shards is [var first, ..] && first.Name != Name;
 
     public bool HasTables => Shards.Exists(one => one.HasTables) || Shards.Count == 0;

@@ -16,7 +16,7 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
     public int Run(string? group)
     {
         var all = folder.HistoriesOf(group);
-        var histories = all.ConvertAll(one => Describe(one, all.FindAll(other => other.Name == one.Name)));
+        var histories = all.ConvertAll(Describe);
         var damaged = folder.Listing.Damaged.ToList();
         var isValid = damaged.Count == 0 && histories.TrueForAll(one => one["problems"]!.AsArray().Count == 0);
         if (asJson)
@@ -38,12 +38,12 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
     private static string PositionsOf(ShardHistory shard) => string.Join(" and ", shard.Spans.Select(span =>
         $"{shard.PositionAt(span.Backups[0].Index)} to {shard.PositionAt(span.Last)}"));
 
-    private JsonObject Describe(GroupHistory history, List<GroupHistory> ofItsGroup)
+    private JsonObject Describe(GroupHistory history)
     {
         Output.WriteLine($"{history.Name}, history {history.Id}, can restore {history.TimesInWords}");
-        List<string> problems = ofItsGroup.Exists(one => one.Shards.Count > 0)
-            ? []
-            : [$"the folder has no full backup of {history.Name}, so its log files are of no use"];
+        List<string> problems = history.LacksBackup
+            ? [$"the latest log files of {history.Name} have no full backup to begin at, so they restore nothing"]
+            : [];
         foreach (var (id, shard) in history.Ids.Zip(history.Shards))
         {
             if (!_checked.TryGetValue(id, out var result))

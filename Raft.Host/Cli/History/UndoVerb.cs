@@ -126,7 +126,7 @@ internal sealed class UndoVerb : Verb
             var names = _seen.Count == 0 ? "" : $". It has: {string.Join(", ", _seen)}";
             if (_justAfter > 0)
                 WriteError(line, $"--to means {RestorePoint.TextOf(to.UtcMs!.Value)}, so {_justAfter} more such "
-                    + $"commands before {RestorePoint.TextOf(_unitEndMs!.Value)} stay. Give that time to include them");
+                    + $"commands before {RestorePoint.TextOf(_unitEndMs!.Value)} stay. Check if they are wrong too");
             if (_undone + _kept == 0)
                 throw new InvalidDataException($"no such command has changed anything in that range{names}");
             foreach (var name in _unmatched)

@@ -95,7 +95,7 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
         Assert.Contains($"\"{edited}\" since", await Type(from, to));
         await Reaches(Now);
         await File.WriteAllTextAsync(
-            Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue().Replace("2027-01-31 14:05", to));
+            Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue().Replace("2027-01-31T14:05Z", to));
         await Type(from, to);
 
         // Undoing the same range again leaves the corrections alone.

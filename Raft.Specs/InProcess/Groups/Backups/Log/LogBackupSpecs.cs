@@ -195,6 +195,8 @@ public sealed class LogBackupSpecs : IDisposable
         Assert.Contains($"\n  {first}  can restore", refused.Error);
         Assert.Equal("5", await Export("--history", first));
         Assert.Equal("2", await Export("--history", _ward.Leader.Group().KnownStatus().History!));
+        File.Delete(Backups[^1]);
+        Assert.Contains("no full backup to begin at", (await Raft(2, "verify", Place)).Output);
     }
 
     [Fact]

@@ -1,0 +1,105 @@
+using System.Text.Json;
+using Microsoft.Data.Sqlite;
+using Raft.Specs.Rules.Docs;
+
+namespace Raft.Specs.InProcess.Tables.History;
+
+/// <summary>The runbook's query for the rows that undo leaves, on random histories and beside a plain model.</summary>
+public sealed class RunbookQuerySpecs : IDisposable
+{
+    // The end of the mistake is 14:05, which belongs to it.
+    private const string During = "2027-01-31 14:05:00", Later = "2027-01-31 14:05:00.25";
+
+    private readonly SqliteConnection _export = new("Data Source=:memory:");
+    private readonly Dictionary<(int Shard, int Key), Order?> _stored = [], _right = [];
+    private int _position;
+
+    public void Dispose() => _export.Dispose();
+
+    [Fact]
+    public void Each_order_gets_its_last_right_price_and_keeps_all_other_work()
+    {
+        _export.Open();
+        Sql("""
+            CREATE TABLE _changes (time, shard, position, command, table_name, key_json, before, after);
+            CREATE TABLE _export (shard, position, history, version);
+            INSERT INTO _export VALUES (1, 0, 'h1', 1), (2, 0, 'h2', 1)
+            """);
+        for (var seed = 0; seed < 2000; seed++)
+            Live((1 + (seed % 2), seed / 2), new Random(seed));
+        var query = Document.At("Raft.Actors/docs/runbook.md").Text.Split("in `rest.sql`")[1].Split("```")[1][3..];
+
+        var lines = Sql(query).ConvertAll(line => JsonElement.Parse(line));
+
+        Assert.InRange(lines.Count, 200, 1800);
+        foreach (var line in lines)
+        {
+            var row = line.GetProperty("rows")[0];
+            var key = (line.GetProperty("shard").GetInt32(), row.GetProperty("key").GetInt32());
+            Assert.Equal(_stored[key], row.GetProperty("before").Deserialize<Order>());
+            Write(key, "correction by ana: incident 12", Later, row.GetProperty("after").Deserialize<Order>());
+        }
+
+        Assert.Equal(_right, _stored);
+        Assert.Empty(Sql(query));
+    }
+
+    private void Live((int, int) key, Random random)
+    {
+        _stored[key] = _right[key] = new(10.50m, 0);
+        Stack<Order?> undoable = [];
+        for (var step = 1; step <= 6; step++)
+        {
+            var (now, isLate) = (_stored[key], step > 4);
+            if (!isLate && now is not null && random.Next(3) > 0)
+            {
+                undoable.Push(now);
+                var factor = random.Next(-1, 4);
+                Write(key, "reprice", During, factor == 3 ? null : now with { Net = factor * now.Net });
+            }
+            else if (random.Next(2) == 0)
+            {
+                undoable.Clear();
+                WorkOn(key, random, step, isLate);
+            }
+        }
+
+        // Step 2 has taken back some of the commands that no other write follows.
+        while (undoable.TryPop(out var earlier) && random.Next(3) > 0)
+            Write(key, "correction by ana: incident 12", Later, earlier);
+    }
+
+    private void WorkOn((int, int) key, Random random, int step, bool isLate)
+    {
+        var (now, time) = (_stored[key], isLate ? Later : During);
+        if (now is not null && random.Next(2) == 0)
+        {
+            _right[key] = _right[key]! with { Edits = step };
+            Write(key, "edit", time, now with { Edits = step });
+            return;
+        }
+
+        _right[key] = now is not null && random.Next(4) == 0 ? null : new(100 + step, now?.Edits ?? 0);
+        Write(key, isLate ? "reprice" : "correction by eve: ticket 7", time, _right[key]);
+    }
+
+    private void Write((int Shard, int Key) key, string command, string time, Order? next)
+    {
+        Sql($"""
+            INSERT INTO _changes VALUES ('{time}', {key.Shard}, {++_position}, '{command}', 'orders', '{key.Key}',
+                {TextOf(_stored[key])}, {TextOf(next)})
+            """);
+        _stored[key] = next;
+
+        static string TextOf(Order? order) => order is null ? "NULL" : $"'{JsonSerializer.Serialize(order)}'";
+    }
+
+    private List<string> Sql(string text)
+    {
+        using var command = new SqliteCommand(text, _export);
+        using var reader = command.ExecuteReader();
+        return [.. reader.Cast<System.Data.IDataRecord>().Select(row => row.GetString(0))];
+    }
+
+    private sealed record Order(decimal Net, int Edits);
+}
