@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.Machines;
 
@@ -15,25 +17,20 @@ internal static class LossChecks
 
     public static void AddTo(JsonTypeInfo contract)
     {
-        var (type, name) = (contract.Type, TypeNames.Show(contract.Type));
-        var isStored = new Lazy<bool>(() => IsInMessages(type));
-        foreach (var field in type.IsAbstract ? [] : StorableTypes.FieldsOf(type))
+        if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null)
+            return;
+        var (isStored, name) = (new Lazy<bool>(() => IsInMessages(contract.Type)), TypeNames.Show(contract.Type));
+        if (HidesData(contract))
         {
-            var member = contract.Properties.FirstOrDefault(
-                one => Holds(field, (one.AttributeProvider as MemberInfo)?.Name ?? one.Name));
-            if (member is null)
-            {
-                var refuse = Refusal($"The JSON of {name} lacks its field {field.Name}. Give the type a "
-                    + "[JsonConverter], or add its converter to ASP.NET Core's JSON options too");
-                contract.OnSerializing += refuse;
-                contract.OnDeserialized += refuse;
-            }
-            else if (member is { Get: not null, Set: null, AssociatedParameter: null } && type.GetConstructors()
-                .SelectMany(one => one.GetParameters()).Any(parameter => Holds(field, parameter.Name)))
-                contract.OnDeserialized += Refusal(
-                    $"{name} would lose its {member.Name}. Mark the constructor that takes it with [JsonConstructor], "
-                    + "or add a converter to ASP.NET Core's JSON options");
+            var refuse = Refusal($"{name} has data that its JSON lacks. Give the type a [JsonConverter], or add its "
+                + "converter to ASP.NET Core's JSON options too");
+            contract.OnSerializing += refuse;
+            contract.OnDeserialized += refuse;
         }
+        else if (SkipsConstructor(contract))
+            contract.OnDeserialized += Refusal(
+                $"{name} would be read without its constructor. Mark that with [JsonConstructor], or with "
+                + "[method: JsonConstructor] if it is the primary one");
 
         Action<object> Refusal(string message) => _ =>
         {
@@ -42,10 +39,33 @@ internal static class LossChecks
         };
     }
 
-    /// <summary>Matches <c>Net</c> with <c>_net</c>, <c>m_net</c> and the compiler's <c>&lt;Net&gt;…</c>.</summary>
-    private static bool Holds(FieldInfo field, string? name) =>
-        ((string[])[field.Name, field.Name.Split('>')[0].TrimStart('<', '_'), field.Name.Split("m_", 2)[^1]])
-            .Contains(name, StringComparer.OrdinalIgnoreCase);
+    /// <summary>System.Text.Json knows .NET's collections, and pairs that it builds by their constructor.</summary>
+    private static bool HidesData(JsonTypeInfo contract) => contract.Kind != JsonTypeInfoKind.Object
+        ? StorableTypes.FieldsOf(contract.Type).Any(field => !ValueComparer.IsOfDotNet(field.DeclaringType!))
+        : contract.Type.IsAbstract ? contract.PolymorphismOptions is null
+        : !(ValueComparer.IsOfDotNet(contract.Type) && UsesConstructor(contract)) && MembersOf(contract).Contains(null);
+
+    /// <summary>Setters can replace a constructor if they cover all data, and if it has no defaults.</summary>
+    private static bool SkipsConstructor(JsonTypeInfo contract)
+    {
+        if (contract.Kind != JsonTypeInfoKind.Object || contract.Type.IsAbstract || UsesConstructor(contract))
+            return false;
+        var parameters = contract.Type
+            .GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(one => !one.IsDefined(typeof(CompilerGeneratedAttribute)))
+            .SelectMany(one => one.GetParameters()).ToList();
+        return parameters.Exists(one => one.HasDefaultValue)
+            || (parameters.Count > 0 && MembersOf(contract).Any(member => member!.Set is null));
+    }
+
+    private static bool UsesConstructor(JsonTypeInfo contract) =>
+        contract.ConstructorAttributeProvider is ConstructorInfo used
+        && (used.GetParameters() is not [] || used.IsDefined(typeof(JsonConstructorAttribute)));
+
+    /// <summary>For each field, the member of the JSON that has it, or null.</summary>
+    private static IEnumerable<JsonPropertyInfo?> MembersOf(JsonTypeInfo contract) =>
+        StorableTypes.FieldsOf(contract.Type).Select(StorableTypes.MemberOf).Select(own => contract.Properties
+            .FirstOrDefault(one => one.AttributeProvider is MemberInfo seen && own.HasSameMetadataDefinitionAs(seen)));
 
     /// <summary>The application's other types stay as System.Text.Json treats them.</summary>
     private static bool IsInMessages(Type wanted)

@@ -34,10 +34,9 @@ internal sealed class StoredTypeResolver(IJsonTypeInfoResolver inner, bool refus
         }
 
         var contract = inner.GetTypeInfo(type, options);
-        if (contract is null || !JsonContracts.HasMembers(contract))
-            return contract;
-        NameSubclasses(contract);
-        if (refusesLoss)
+        if (contract is not null && JsonContracts.HasMembers(contract))
+            NameSubclasses(contract);
+        if (contract is not null && refusesLoss)
             LossChecks.AddTo(contract);
         return contract;
     }

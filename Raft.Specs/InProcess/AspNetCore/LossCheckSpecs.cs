@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -18,7 +19,10 @@ public sealed class LossCheckSpecs
         Check(new Positional(5), null);
         Check(new Marked(5), null);
         Check(new Derived(5), null);
-        Check(new Encapsulated(5), null);
+        Check(new Document("a"), null);
+        Check(new WithInit { Count = 5 }, null);
+        Check(KeyValuePair.Create(1, 2), null);
+        Check(new Chosen(5), null);
     }
 
     [Fact]
@@ -27,14 +31,19 @@ public sealed class LossCheckSpecs
         Check(new Unmarked(5), "[JsonConstructor]");
         Check(new WithField(5), "[JsonConstructor]");
         Check(new TwoWays(5), "[JsonConstructor]");
-        Check(new Complex(1, 2), "[JsonConstructor]");
+        Check(Parsed.Of("5"), "[JsonConstructor]");
+        Check(new Gross(5), "[JsonConstructor]");
+        Check(new Optional(5), "[JsonConstructor]");
     }
 
     [Fact]
     public void A_type_whose_converter_only_the_state_machine_has_is_named()
     {
-        Check(new Iban("DE89"), "The JSON of Iban lacks");
-        Check(new Month(2027, 3), "The JSON of Month lacks");
+        Check(new Iban("DE89"), "Iban has data that");
+        Check(new Month(2027, 3), "Month has data that");
+        Check(new Complex(1, 2), "Complex has data that");
+        Check<Shape>(new Circle(), "Shape has data that");
+        Check(new Route("north"), "Route has data that");
     }
 
     [Fact]
@@ -67,8 +76,10 @@ public sealed class LossCheckSpecs
 
     [RaftType("send-all")]
     internal sealed record SendAll(
-        Positional Positional, Marked Marked, Derived Derived, Encapsulated Encapsulated, Unmarked? Unmarked,
-        RaftList<WithField> WithField, (int, TwoWays) TwoWays, Complex Complex) : IRaftCommand<RaftPage<(Iban, Month)>>;
+        Positional Positional, Marked Marked, Derived Derived, Document Document, Unmarked? Unmarked,
+        RaftList<WithField> WithField, (int, TwoWays) TwoWays, Complex Complex, WithInit WithInit, Chosen Chosen,
+        KeyValuePair<int, int> Pair, Parsed Parsed, Gross Gross, Optional Optional, Shape[] Shapes, Route Route)
+        : IRaftCommand<RaftPage<(Iban, Month)>>;
 
     internal readonly record struct Positional(int Count);
 
@@ -85,9 +96,49 @@ public sealed class LossCheckSpecs
         public int Half => Count / 2;
     }
 
-    internal sealed class Encapsulated(int count)
+    internal sealed record Document([property: JsonPropertyName("_id")] string Id);
+
+    internal sealed record WithInit
     {
-        public int Count => count;
+        public int Count { get; init; }
+
+        public int Version { get; } = 1;
+    }
+
+    [method: JsonConstructor]
+    internal sealed record Chosen(int Count)
+    {
+        public Chosen(int count, int priority)
+            : this(count) => Priority = priority;
+
+        public int Priority { get; }
+    }
+
+    internal readonly struct Parsed
+    {
+        private Parsed(string text) => Value = text;
+
+        public string Value { get; }
+
+        public static Parsed Of(string text) => new(text);
+    }
+
+    internal readonly record struct Gross(int Net)
+    {
+        public int Total { get; } = 2 * Net;
+    }
+
+    internal readonly record struct Optional(int Count = 1);
+
+    internal abstract class Shape;
+
+    internal sealed class Circle : Shape;
+
+    internal sealed class Route(string name) : IEnumerable<char>
+    {
+        public IEnumerator<char> GetEnumerator() => name[..1].GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 
     internal readonly struct Unmarked(int count)
