@@ -98,6 +98,8 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
             Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue().Replace("2027-01-31T14:05Z", to));
         await Type(from, to);
 
+        Assert.Contains("SELECT DISTINCT", _steps.Dequeue());       // RunbookQuerySpecs runs that list
+
         // Undoing the same range again leaves the corrections alone.
         await Reaches(Now);
         var again = await CliRun.Run(

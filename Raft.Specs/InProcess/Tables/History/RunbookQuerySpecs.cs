@@ -10,6 +10,9 @@ public sealed class RunbookQuerySpecs : IDisposable
     // The end of the mistake is 14:05, which belongs to it.
     private const string During = "2027-01-31 14:05:00", Later = "2027-01-31 14:05:00.25";
 
+    private const string Undo = "correction by ana: undo of incident 12";
+
+    private readonly HashSet<string> _doubtful = [];
     private readonly SqliteConnection _export = new("Data Source=:memory:");
     private readonly Dictionary<(int Shard, int Key), Order?> _stored = [], _right = [];
     private int _position;
@@ -27,7 +30,8 @@ public sealed class RunbookQuerySpecs : IDisposable
             """);
         for (var seed = 0; seed < 2000; seed++)
             Live((1 + (seed % 2), seed / 2), new Random(seed));
-        var query = Document.At("Raft.Actors/docs/runbook.md").Text.Split("in `rest.sql`")[1].Split("```")[1][3..];
+        var blocks = Document.At("Raft.Actors/docs/runbook.md").Text.Split("in `rest.sql`")[1].Split("```");
+        var (query, list) = (blocks[1][3..], blocks[5][3..]);
 
         var lines = Sql(query).ConvertAll(line => JsonElement.Parse(line));
 
@@ -37,50 +41,57 @@ public sealed class RunbookQuerySpecs : IDisposable
             var row = line.GetProperty("rows")[0];
             var key = (line.GetProperty("shard").GetInt32(), row.GetProperty("key").GetInt32());
             Assert.Equal(_stored[key], row.GetProperty("before").Deserialize<Order>());
-            Write(key, "correction by ana: incident 12", Later, row.GetProperty("after").Deserialize<Order>());
+            Write(key, Undo, Later, row.GetProperty("after").Deserialize<Order>());
         }
 
         Assert.Equal(_right, _stored);
         Assert.Empty(Sql(query));
+        Assert.Equal(_doubtful, Sql(query.Split("SELECT json_object")[0] + list).ToHashSet());
     }
 
-    private void Live((int, int) key, Random random)
+    private void Live((int Shard, int Key) key, Random random)
     {
         _stored[key] = _right[key] = new(10.50m, 0);
-        Stack<Order?> undoable = [];
+        var (undoable, isDamaged) = (new Stack<Order?>(), false);
         for (var step = 1; step <= 6; step++)
         {
             var (now, isLate) = (_stored[key], step > 4);
             if (!isLate && now is not null && random.Next(3) > 0)
             {
                 undoable.Push(now);
+                isDamaged = true;
                 var factor = random.Next(-1, 4);
                 Write(key, "reprice", During, factor == 3 ? null : now with { Net = factor * now.Net });
             }
             else if (random.Next(2) == 0)
             {
                 undoable.Clear();
-                WorkOn(key, random, step, isLate);
+                if (WorkOn(key, random, step, isLate) && isDamaged)
+                    _doubtful.Add($"{key.Key} in shard {key.Shard}");
             }
         }
 
         // Step 2 has taken back some of the commands that no other write follows.
         while (undoable.TryPop(out var earlier) && random.Next(3) > 0)
-            Write(key, "correction by ana: incident 12", Later, earlier);
+            Write(key, Undo, Later, earlier);
     }
 
-    private void WorkOn((int, int) key, Random random, int step, bool isLate)
+    /// <summary>Returns whether it has changed the price.</summary>
+    private bool WorkOn((int, int) key, Random random, int step, bool isLate)
     {
         var (now, time) = (_stored[key], isLate ? Later : During);
         if (now is not null && random.Next(2) == 0)
         {
             _right[key] = _right[key]! with { Edits = step };
-            Write(key, "edit", time, now with { Edits = step });
-            return;
+
+            // A client may send the price back with other decimal places.
+            Write(key, "edit", time, new(decimal.Round(now.Net, 1), step));
+            return false;
         }
 
         _right[key] = now is not null && random.Next(4) == 0 ? null : new(100 + step, now?.Edits ?? 0);
-        Write(key, isLate ? "reprice" : "correction by eve: ticket 7", time, _right[key]);
+        Write(key, isLate ? "reprice" : "correction by eve: incident 12", time, _right[key]);
+        return true;
     }
 
     private void Write((int Shard, int Key) key, string command, string time, Order? next)
