@@ -45,17 +45,22 @@ internal static class LossChecks
         : contract.Type.IsAbstract ? contract.PolymorphismOptions is null
         : !(ValueComparer.IsOfDotNet(contract.Type) && UsesConstructor(contract)) && MembersOf(contract).Contains(null);
 
-    /// <summary>Setters can replace a constructor if they cover all data, and if it has no defaults.</summary>
+    /// <summary>
+    /// Setters can replace a constructor if they cover all data, and if it has no defaults. A struct's initializers run
+    /// only in its constructor, so each field must also be a parameter.
+    /// </summary>
     private static bool SkipsConstructor(JsonTypeInfo contract)
     {
         if (contract.Kind != JsonTypeInfoKind.Object || contract.Type.IsAbstract || UsesConstructor(contract))
             return false;
-        var parameters = contract.Type
+        var members = MembersOf(contract).ToList();
+        return contract.Type
             .GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .Where(one => !one.IsDefined(typeof(CompilerGeneratedAttribute)))
-            .SelectMany(one => one.GetParameters()).ToList();
-        return parameters.Exists(one => one.HasDefaultValue)
-            || (parameters.Count > 0 && MembersOf(contract).Any(member => member!.Set is null));
+            .Select(one => one.GetParameters()).Where(parameters => parameters.Length > 0)
+            .Any(parameters => members.Exists(member => member!.Set is null)
+                || parameters.Any(one => one.HasDefaultValue)
+                || (contract.Type.IsValueType && parameters.Length < members.Count));
     }
 
     private static bool UsesConstructor(JsonTypeInfo contract) =>

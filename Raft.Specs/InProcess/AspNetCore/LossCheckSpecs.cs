@@ -34,6 +34,7 @@ public sealed class LossCheckSpecs
         Check(Parsed.Of("5"), "[JsonConstructor]");
         Check(new Gross(5), "[JsonConstructor]");
         Check(new Optional(5), "[JsonConstructor]");
+        Check(new Initialized(5), "[JsonConstructor]");
     }
 
     [Fact]
@@ -78,8 +79,8 @@ public sealed class LossCheckSpecs
     internal sealed record SendAll(
         Positional Positional, Marked Marked, Derived Derived, Document Document, Unmarked? Unmarked,
         RaftList<WithField> WithField, (int, TwoWays) TwoWays, Complex Complex, WithInit WithInit, Chosen Chosen,
-        KeyValuePair<int, int> Pair, Parsed Parsed, Gross Gross, Optional Optional, Shape[] Shapes, Route Route)
-        : IRaftCommand<RaftPage<(Iban, Month)>>;
+        KeyValuePair<int, int> Pair, Parsed Parsed, Gross Gross, Optional Optional, Shape[] Shapes, Route Route,
+        Initialized Initialized) : IRaftCommand<RaftPage<(Iban, Month)>>;
 
     internal readonly record struct Positional(int Count);
 
@@ -129,6 +130,11 @@ public sealed class LossCheckSpecs
     }
 
     internal readonly record struct Optional(int Count = 1);
+
+    internal readonly record struct Initialized(int Count)
+    {
+        public int Retries { get; init; } = 3;
+    }
 
     internal abstract class Shape;
 
