@@ -41,8 +41,9 @@ public sealed class OperatorAccessSpecs
                 .Replace("{member}", "n0").Replace("{file}", "dom.js").Replace("{node}", "n9").Replace("{id}", "x")
                 .Replace("{index}", "1").Replace("{version}", "1").Replace("{set}", "orders");
             var (isFile, mayLook) = (pattern == "/dashboard/{file}", ForViewers.Contains($"{method} {pattern}"));
+            var needsOptIn = pattern == $"{Group}/v1/corrections";
             Assert.Equal(
-                (pattern, isFile ? 0 : 401, isFile ? 0 : 403, mayLook ? 0 : 403, 0),
+                (pattern, isFile ? 0 : 401, isFile ? 0 : 403, mayLook ? 0 : 403, needsOptIn ? 403 : 0),
                 (pattern, await Refusal(null), await Refusal("guest"), await Refusal("viewer"),
                     await Refusal("admin")));
 

@@ -20,11 +20,11 @@ public sealed partial class DemoSpecs : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    // The nodes of a killed demo still have to stop. Until then they write to the folder and use the ports.
+    // The nodes of a killed demo still have to stop. They free their ports first, and then close their files.
     public async Task DisposeAsync()
     {
         await Wait.Until("the nodes are gone", () => Task.FromResult(PortsAt(_offset).All(FreePort.IsFree)));
-        _data.Dispose();
+        await Wait.Until("their folder is deleted", () => Task.FromResult(Record.Exception(_data.Dispose) is null));
     }
 
     [UnixTheory]

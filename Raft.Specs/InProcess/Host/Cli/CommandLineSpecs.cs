@@ -60,7 +60,7 @@ public sealed class CommandLineSpecs
     public async Task Verbs_that_ask_the_cluster_have_a_JSON_option_and_list_their_own_options_first()
     {
         foreach (var verb in Verbs.Except(
-            ["demo", "node", "completion", "lab", "controller", "user", "quota", .. OfAClone]))
+            ["demo", "node", "completion", "lab", "controller", "user", "quota", "undo", .. OfAClone]))
             Assert.Contains("\n  --json ", (await CliRun.Run(verb, "--help")).Output, StringComparison.Ordinal);
 
         var help = (await CliRun.Run("watch", "--help")).Output;
