@@ -8,7 +8,7 @@ namespace Raft.Specs.InProcess.Tables.History;
 public sealed class RunbookQuerySpecs : IDisposable
 {
     // The end of the mistake is 14:05, which belongs to it.
-    private const string During = "2027-01-31 14:05:00", Later = "2027-01-31 14:05:00.25";
+    private const string During = "2027-01-31 14:05:00.000Z", Later = "2027-01-31 14:05:00.250Z";
 
     private const string Undo = "correction by ana: undo of incident 12";
 
