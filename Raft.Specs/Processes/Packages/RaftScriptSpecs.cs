@@ -29,7 +29,7 @@ public sealed class RaftScriptSpecs : IAsyncLifetime
         _demo.CloseInput();
         await _demo.DisposeAsync();
         await Until("the nodes are gone", () => Task.FromResult(Ports(_offset).All(FreePort.IsFree)));
-        _data.Dispose();
+        await Until("they have closed their files", () => Task.FromResult(Record.Exception(_data.Dispose) is null));
     }
 
     [Fact]
