@@ -92,7 +92,6 @@ internal sealed class Candidate : Role
             case VoteReply reply: OnVoteReply(from, reply, turn); break;
             case AppendEntries or InstallSnapshot: FollowLeader(from, message, turn); break;
             case TimeoutNow order: TakeOver(from, order, turn); break;
-            case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;
         }
     }

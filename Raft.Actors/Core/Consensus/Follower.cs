@@ -37,8 +37,12 @@ internal sealed class Follower : Role
 
     public override NodeRole Kind => NodeRole.Follower;
 
-    public override (Signal Signal, TimeSpan At) Wake =>
-        (ElectionTimeout.Instance, _deadline + Replica.LoadScaling.Patience);
+    public override (Signal Signal, TimeSpan At) Wake => _reads.AskAt < _deadline
+        ? (Flush.Instance, _reads.AskAt)
+        : (ElectionTimeout.Instance, ElectionAt);
+
+    /// <summary>The time at which it starts an election, unless it hears from a leader.</summary>
+    internal TimeSpan ElectionAt => _deadline + Replica.LoadScaling.Patience;
 
     protected override TimeSpan? Deadline => _deadline;
 
@@ -56,10 +60,11 @@ internal sealed class Follower : Role
             case GroupSeen seen: Replica.Founding.IsGroupSeen = seen.Exists; break;
             case ResumeCommit when !Replica.Installing: OnResumeCommit(turn); break;
             case Read read: _reads.Add(read, turn); break;
+            case Flush: _reads.AskIfDue(turn); break;
             case Propose propose: turn.Answer(propose.Ticket, NotLeading()); break;
             case ChangeMembers change: turn.Answer(change.Ticket, NotLeading()); break;
             case StartTransfer transfer: turn.Answer(transfer.Ticket, NotLeading()); break;
-            default: break;                     // Flush and others from its time as leader
+            default: break;                     // from its time as leader
         }
     }
 
@@ -72,7 +77,6 @@ internal sealed class Follower : Role
             case VoteReply reply: OnVoteReply(from, reply, turn); break;
             case TimeoutNow order: TakeOver(from, order, turn); break;
             case ReadIndexReply reply: _reads.Confirm(reply, turn); break;
-            case ReadIndexRequest read: turn.Promise(from, new ReadIndexReply(Ledger.Term, read.Read, 0)); break;
             default: break;                     // answers to requests from its time as candidate or leader
         }
     }
@@ -92,9 +96,9 @@ internal sealed class Follower : Role
     /// Answers a new heartbeat round during a journal write. The reply acknowledges only the entries before the batch
     /// being written, because that batch is not durable yet.
     /// </summary>
-    protected override void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
+    protected override void HandleDuringWrite(Received received, Turn turn)
     {
-        var append = (AppendEntries)message;
+        var (from, append) = (received.From, (AppendEntries)received.Message);
         // A leader of an earlier version takes every answer to a round as a promise to keep its lease.
         (Replica.LeaderContactAt, Replica.LeaseSince, _answeredRound) = (turn.Now, turn.Now, append.Round);
         turn.Promise(from, new AppendReply(Ledger.Term, true, _writesAfter, 0, 0, append.Round, append.Request));

@@ -21,9 +21,7 @@ internal sealed partial class Leader
     public override Turn? CommitDuringWrite(Received received, TimeSpan now)
     {
         if (received.Message is not AppendReply { Success: true } reply || reply.Term != Ledger.Term
-            || received.Incarnation != _replication.IncarnationOf(received.From)
-            || received.Incarnation != IncarnationOf(received.From)
-            || !_change.IsCommitted || _change.IsInProgress || Ledger.History is null)
+            || !IsFromKnownDisk(received) || !_change.IsCommitted || _change.IsInProgress || Ledger.History is null)
             return null;
         var reached = _replication.DurableWith(received.From, reply, now);
         if (!MayCommit(reached))
@@ -44,25 +42,47 @@ internal sealed partial class Leader
         _ => false,
     };
 
-    protected override void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
+    protected override void HandleDuringWrite(Received received, Turn turn)
     {
-        if (message is ReadIndexRequest request)
-            OnReadIndexRequest(from, request, turn);
-        else if (_replication.RecordAnswer(from, ((AppendReply)message).Round, turn.Now) is not null)
+        if (received.Message is ReadIndexRequest request)
+            OnReadIndexRequest(received, request, turn);
+        else if (_replication.RecordAnswer(received.From, ((AppendReply)received.Message).Round, turn.Now) is not null)
             ConfirmReads(turn);
     }
+
+    internal override void OnReadIndexRequest(Received received, ReadIndexRequest request, Turn turn)
+    {
+        if (ConfirmsLeadership(received))
+        {
+            _replication.SendCommitIndex(received.From, turn);      // its reads would wait for the next message
+            turn.Promise(received.From, new ReadIndexReply(Ledger.Term, request.Read, Replica.CommitIndex));
+        }
+        else
+        {
+            _reads.Add(received.From, request, turn);
+            ConfirmReads(turn);
+        }
+
+        _pace.Resume(turn.Now);
+    }
+
+    /// <summary>
+    /// Whether a request for a read index makes a round needless. It has left after its reads had arrived, so its
+    /// sender was still in this term then, and so was this node. If the two are a majority, no later leader existed. A
+    /// sender with a new disk proves nothing, because it has forgotten its terms.
+    /// </summary>
+    private bool ConfirmsLeadership(Received request) =>
+        IsEstablished && request.Incarnation != 0 && IsFromKnownDisk(request)
+        && Quorum.Reached(Ledger.Configuration, voter => voter == request.From || voter == Replica.Self ? 1 : 0) == 1;
+
+    private bool IsFromKnownDisk(Received received) =>
+        received.Incarnation == _replication.IncarnationOf(received.From)
+        && received.Incarnation == IncarnationOf(received.From);
 
     private void OnRead(Read read, Turn turn)
     {
         _reads.Add(read, HoldsLease(turn.Now), turn);
         ConfirmReads(turn);
-    }
-
-    private void OnReadIndexRequest(NodeId from, ReadIndexRequest request, Turn turn)
-    {
-        _reads.Add(from, request, turn);
-        ConfirmReads(turn);
-        _pace.Resume(turn.Now);
     }
 
     /// <summary>

@@ -143,7 +143,6 @@ internal sealed partial class Leader : Role
         {
             case AppendReply reply: OnAppendReply(from, reply, turn); break;
             case SnapshotReply reply: OnSnapshotReply(from, reply, turn); break;
-            case ReadIndexRequest read: OnReadIndexRequest(from, read, turn); break;
             case AppendEntries or InstallSnapshot:
                 throw new InvariantViolation($"term {Ledger.Term} has two leaders, {Replica.Self} and {from}");
             default: break;                     // late answers to vote requests

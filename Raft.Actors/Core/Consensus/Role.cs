@@ -92,7 +92,7 @@ internal abstract class Role(Replica replica)
     {
         var turn = new Turn(this, now) { IsWritingBatch = true };
         if (signal is Received received)
-            HandleDuringWrite(received.From, received.Message, turn);
+            HandleDuringWrite(received, turn);
         else
             Handle(signal, turn);
         InvariantViolation.Unless(
@@ -112,7 +112,7 @@ internal abstract class Role(Replica replica)
     protected virtual bool ConcernsReads(Received received) => false;
 
     /// <summary>Handles such a message during a write.</summary>
-    protected virtual void HandleDuringWrite(NodeId from, PeerMessage message, Turn turn)
+    protected virtual void HandleDuringWrite(Received received, Turn turn)
     {
     }
 
@@ -121,6 +121,10 @@ internal abstract class Role(Replica replica)
 
     /// <summary>Handles a peer's message of the current term.</summary>
     internal abstract void Handle(NodeId from, PeerMessage message, Turn turn);
+
+    /// <summary>Handles a follower's request for a read index. Only a leader can confirm one.</summary>
+    internal virtual void OnReadIndexRequest(Received received, ReadIndexRequest request, Turn turn) =>
+        turn.Promise(received.From, new ReadIndexReply(Ledger.Term, request.Read, 0));
 
     /// <summary>Called when the turn's events are durable.</summary>
     internal virtual void Durable(Turn turn)
@@ -290,7 +294,10 @@ internal abstract class Role(Replica replica)
         if (message.Term > Ledger.Term && message is not VoteReply { PreVote: true, Granted: true })
             StepDown(message.Term, null, $"{from} is in term {message.Term}", turn);
         replica.History.Heard(received, turn);
-        turn.Role.Handle(from, message, turn);
+        if (message is ReadIndexRequest request)
+            turn.Role.OnReadIndexRequest(received, request, turn);
+        else
+            turn.Role.Handle(from, message, turn);
     }
 
     /// <summary>

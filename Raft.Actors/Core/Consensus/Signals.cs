@@ -94,7 +94,8 @@ internal sealed record CommitIndexDue : Signal
 }
 
 /// <summary>
-/// The leader makes a batch of the waiting proposals, and begins a round for the waiting reads.
+/// The leader makes a batch of the waiting proposals, and begins a round for the waiting reads. A follower asks the
+/// leader for the read index of its own.
 /// </summary>
 internal sealed record Flush : Signal
 {

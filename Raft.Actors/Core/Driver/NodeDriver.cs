@@ -286,8 +286,8 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         var turn = Role.On(signal, Now);
         _output.UpdateMembers();
         _output.Send(turn.Requests);
-        // The commands of a batch share the end of one turn: that of their flush.
-        if (turn.IsEmpty && (isOfClient ? signal is Propose : IsSurplusReply(signal)))
+        // The commands of a batch share the end of one turn: that of their flush. So do the reads of a round.
+        if (turn.IsEmpty && (isOfClient ? signal is Propose or Read : IsSurplusReply(signal)))
             _observer.Queued(turn);
         else
             Save(turn);

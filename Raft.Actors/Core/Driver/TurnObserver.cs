@@ -46,7 +46,7 @@ internal class TurnObserver
     {
     }
 
-    /// <summary>A turn has only noted a proposal or a reply. Another one follows soon.</summary>
+    /// <summary>A turn has only noted a proposal, a read or a reply. Another one follows soon.</summary>
     public virtual void Queued(Turn turn) => Ends(turn);
 
     /// <summary>A turn for reads has begun and ended during the write of another turn.</summary>

@@ -199,9 +199,9 @@ internal sealed record TimeoutNow(long Term) : PeerMessage(Term)
     public bool IsOrdered { get; init; }
 }
 
-/// <summary>A follower requests the read index for a linearizable read (§6.4 of the thesis).</summary>
+/// <summary>A follower requests the read index for its linearizable reads (§6.4 of the thesis).</summary>
 /// <param name="Term">The follower's term.</param>
-/// <param name="Read">The follower's number for the read. The answer has the same number.</param>
+/// <param name="Read">The follower's number for the last of them. The answer has the same number.</param>
 internal sealed record ReadIndexRequest(long Term, long Read) : PeerMessage(Term);
 
 /// <summary>The answer to <see cref="ReadIndexRequest"/>.</summary>

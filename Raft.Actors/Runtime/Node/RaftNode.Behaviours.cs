@@ -46,6 +46,7 @@ internal sealed partial class RaftNode
             case PeerEnvelope { Message: TimeoutNow } transfer: Receive(transfer); break;   // to Candidate
             case Due when NextTimer is ElectionTimeout: _driver.Wake(); break;              // to Candidate
             case PeerLost lost: _driver.Receive(lost); break;                               // to Candidate
+            case Due when NextTimer is Flush: _driver.Wake(); break;                        // asks for a read index
             case ClientCall forTheLeader: Receive(forTheLeader); break;                     // it answers only reads
             default: AnyRole(message); break;
         }

@@ -142,7 +142,7 @@ internal sealed class InvariantChecker(SimulatedCluster cluster, Agreement agree
             throw new CheckFailed(
                 $"the nextIndex {peer.Next} of {received.From} is not above its matchIndex {peer.Match}");
         if (received.Message is AppendEntries append && turn.IncarnationMismatch is null && append.Term == ledger.Term
-            && node.Role!.Wake.At < turn.Now + node.Replica.Settings.ElectionTimeoutMin)
+            && Step.TimerOf(node.Role!) < turn.Now + node.Replica.Settings.ElectionTimeoutMin)
             throw new CheckFailed($"{node.Id} starts an election before the shortest election timeout");
     }
 

@@ -206,7 +206,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Advances the node's clock to the deadline of its role.</summary>
     public void EndElectionTimeout()
     {
-        Clock.Jump(Clock.Until(Role!.Wake.At, cluster.Now) + TimeSpan.FromTicks(1));
+        Clock.Jump(Clock.Until(Step.TimerOf(Role!), cluster.Now) + TimeSpan.FromTicks(1));
         cluster.After(TimeSpan.Zero, WhileUp(driver => driver.Wake()));
     }
 

@@ -40,7 +40,10 @@ internal sealed class Step(SimulatedNode node, Signal message, Role before)
     public long LastTermBefore { get; } = before.Replica.Ledger.Log.LastTerm;
 
     /// <summary>The deadline of the role before the signal.</summary>
-    public TimeSpan WakeBefore { get; } = before.Wake.At;
+    public TimeSpan WakeBefore { get; } = TimerOf(before);
+
+    /// <summary>The time of a role's timer, apart from that with which a follower asks for a read index.</summary>
+    public static TimeSpan TimerOf(Role role) => (role as Follower)?.ElectionAt ?? role.Wake.At;
 
     public Turn Turn { get; set; } = null!;
 }

@@ -34,7 +34,8 @@ internal sealed class TurnChecker
         var isRefused = step.Turn.Promises.Any(o => o.Message is VoteReply { Granted: false });
         if (isRefused && !HasReason(step, candidate, request))
             throw new CheckFailed($"{step.Node.Id} refuses its vote to {candidate} without a reason");
-        if ((request.PreVote || isRefused) && step.Before is not Leader && step.Node.Role!.Wake.At > step.WakeBefore)
+        if ((request.PreVote || isRefused) && step.Before is not Leader
+            && Step.TimerOf(step.Node.Role!) > step.WakeBefore)
             throw new CheckFailed(
                 $"{step.Node.Id} refused its vote to {candidate}, but restarted its election timer (§5.2)");
     }

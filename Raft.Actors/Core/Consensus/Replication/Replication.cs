@@ -38,7 +38,7 @@ internal sealed class Replication
     public IReadOnlyCollection<SnapshotHeader> SentSnapshots =>
         [.. _peers.Values.Select(p => p.Transfer?.Snapshot).OfType<SnapshotHeader>()];
 
-    /// <summary>Whether <see cref="SendCommitIndex"/> has a follower to send it to.</summary>
+    /// <summary>Whether <see cref="SendCommitIndex(Turn)"/> has a follower to send it to.</summary>
     public bool OwesCommitIndex
     {
         get
@@ -278,11 +278,15 @@ internal sealed class Replication
     public void SendCommitIndex(Turn turn)
     {
         for (var i = 0; i < _peers.Count; i++)
-        {
-            var (peer, progress) = (_peers.GetKeyAtIndex(i), _peers.GetValueAtIndex(i));
-            if (LacksCommitIndex(progress) && !SendEntries(peer, progress, turn))
-                SendHeartbeat(peer, progress, turn);
-        }
+            SendCommitIndex(_peers.GetKeyAtIndex(i), turn);
+    }
+
+    /// <summary>The same for one follower.</summary>
+    public void SendCommitIndex(NodeId peer, Turn turn)
+    {
+        if (_peers.TryGetValue(peer, out var progress) && LacksCommitIndex(progress)
+            && !SendEntries(peer, progress, turn))
+            SendHeartbeat(peer, progress, turn);
     }
 
     private bool LacksCommitIndex(Progress progress) =>

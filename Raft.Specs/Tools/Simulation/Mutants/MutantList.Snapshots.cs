@@ -34,8 +34,7 @@ internal static partial class MutantList
         new("commits during a write with an answer from another term", nameof(Leader),
             " || reply.Term != Ledger.Term", "") { Spec = nameof(CommitsDuringAWriteSpecs) },
         new("commits during a write with an answer from another disk", nameof(Leader),
-            "|| received.Incarnation != _replication.IncarnationOf(received.From) "
-            + "|| received.Incarnation != IncarnationOf(received.From)", "")
+            "|| !IsFromKnownDisk(received)", "")
         { Spec = nameof(CommitsDuringAWriteSpecs) },
         new("keeps any archive for a follower", nameof(LogArchive), " && bytes < most;", ";")
         { Spec = nameof(LogArchiveSpecs) },
