@@ -87,7 +87,8 @@ internal static class Measurements
             var parts = verb.Words("PART", "Which loads to run", BesidePostgres.Parts);
             var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
             var alone = verb.Flag("--alone", "Without PostgreSQL, for a profile");
-            return line => BesidePostgres.Run(parts(line), rounds(line), alone(line));
+            var released = verb.Flag("--released", "Also beside the last release");
+            return line => BesidePostgres.Run(parts(line), rounds(line), alone(line), released(line));
         }),
         With("large-tables", "Restart, back up, export and replicate tables that exceed the memory.", verb =>
         {

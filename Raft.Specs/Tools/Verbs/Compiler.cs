@@ -49,5 +49,6 @@ internal static class Compiler
             name,
             sources.Prepend(Usings).Select(text => CSharpSyntaxTree.ParseText(text)),
             references.Select(file => MetadataReference.CreateFromFile(file)),
-            new CSharpCompilationOptions(kind));
+            new CSharpCompilationOptions(kind).WithOptimizationLevel(
+                kind == OutputKind.ConsoleApplication ? OptimizationLevel.Release : OptimizationLevel.Debug));
 }

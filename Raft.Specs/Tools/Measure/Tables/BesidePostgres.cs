@@ -1,6 +1,7 @@
 using System.Runtime;
 using Raft.Host.Configuration;
 using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 using static Raft.Specs.Tools.Measure.Reservations;
 
 namespace Raft.Specs.Tools.Measure;
@@ -19,7 +20,7 @@ internal sealed class BesidePostgres : IAsyncDisposable
         new("one", "1 caller", 1, Products), new("reads", "64 readers", 64, Products, IsRead: true),
     ];
 
-    private readonly TableProcesses _tables = new(3);
+    private readonly TableProcesses _tables = new(3), _released = new(3);
     private readonly PostgresServer _replicated = new(), _single = new();
     private readonly Dictionary<PostgresServer, string> _databases = [];
     private readonly Dictionary<object, long> _acknowledged = [];
@@ -29,12 +30,17 @@ internal sealed class BesidePostgres : IAsyncDisposable
     /// <param name="parts">Some of <see cref="Parts"/>, or none for all.</param>
     /// <param name="rounds">How often each load runs.</param>
     /// <param name="isAlone">Whether to leave out PostgreSQL, for a profile.</param>
-    public static async Task<int> Run(string[] parts, int rounds, bool isAlone)
+    /// <param name="withRelease">Whether three processes of the last release take turns too.</param>
+    public static async Task<int> Run(string[] parts, int rounds, bool isAlone, bool withRelease)
     {
         if (!OperatingSystem.IsLinux() || (!isAlone && PostgresServer.Programs is null))
             throw new UsageException("measure tables needs Linux, and PostgreSQL's initdb in PATH");
         await using var run = new BesidePostgres();
-        await run.Start(isAlone);
+        await Start(run._tables, ProductBuild.Present);
+        if (withRelease)
+            await Start(run._released, await Release.Last.Build());
+        await run.StartPostgres(isAlone);
+        Console.WriteLine(ProcessUsage.Processor);
         foreach (var load in Loads.Where(one => parts.Length == 0 || parts.Contains(one.Part)))
             await run.Compare(load, rounds);
         await run.CheckTotals();
@@ -44,6 +50,7 @@ internal sealed class BesidePostgres : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _tables.DisposeAsync();
+        await _released.DisposeAsync();
         await _replicated.DisposeAsync();
         await _single.DisposeAsync();
     }
@@ -58,10 +65,30 @@ internal sealed class BesidePostgres : IAsyncDisposable
         }
     }
 
-    private async Task Start(bool isAlone)
+    private static async Task Start(TableProcesses tables, ProductBuild build)
     {
-        await _tables.Bootstrap();
-        await _tables.AtLeader<bool>("stock");
+        var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "Tables");
+        string[] files =
+        [
+            "ReservationService.cs", "Reservations.cs", "TimedCalls.cs",
+            "../../../../Raft.Host/Bench/LatencyHistogram.cs",
+        ];
+        tables.Program = build.Compile(
+            Path.Combine(tables.Folder, "program"), nameof(ReservationService),
+            [
+                .. files.Select(file => File.ReadAllText(Path.Combine(source, file))),
+                $"return await {typeof(ReservationService).FullName}.Run(args[0]);",
+            ]);
+        // The settings of .NET are those of PostgreSQL's callers, and not the tuning of the raft program.
+        File.Copy(
+            Path.ChangeExtension(typeof(BesidePostgres).Assembly.Location, "runtimeconfig.json"),
+            Path.ChangeExtension(tables.Program, "runtimeconfig.json"), overwrite: true);
+        await tables.Bootstrap();
+        await tables.AtLeader<bool>("stock");
+    }
+
+    private async Task StartPostgres(bool isAlone)
+    {
         foreach (var server in isAlone ? [] : (PostgresServer[])[_replicated, _single])
         {
             await server.Start();
@@ -75,9 +102,17 @@ internal sealed class BesidePostgres : IAsyncDisposable
 
     private async Task Compare(Work load, int rounds)
     {
-        List<Entrant> all = [await Tables(load, isOnLeader: true)];
-        if (load.Among > 1)
-            all.Add(await Tables(load, isOnLeader: false));
+        List<Entrant> all = [];
+        foreach (var isOnLeader in load.Among > 1 ? (bool[])[true, false] : [true])
+        {
+            var own = await Tables(isOnLeader ? "tables" : "tables, on a follower", _tables, load, isOnLeader);
+            all.Add(own);
+            if (_released.Program is null)
+                continue;
+            all.Add(await Tables($"the same with {Release.Last.Version}", _released, load, isOnLeader));
+            all[^1].Rival = own;
+        }
+
         if (_databases.Count > 0)
         {
             Func<PostgresShop, Task<bool>> call = load.IsRead
@@ -93,21 +128,21 @@ internal sealed class BesidePostgres : IAsyncDisposable
         for (var turn = 0; turn < rounds * all.Count; turn++)
             await all[turn % all.Count].Measure();
         Console.WriteLine(load.Name);
-        all.ForEach(entrant => Console.WriteLine(entrant.Describe(all[0])));
+        all.ForEach(entrant => Console.WriteLine(entrant.Describe(entrant.Rival ?? all[0])));
     }
 
-    private async Task<Entrant> Tables(Work load, bool isOnLeader)
+    private async Task<Entrant> Tables(string name, TableProcesses tables, Work load, bool isOnLeader)
     {
         var path = $"{(load.IsRead ? "read" : "reserve")}?callers={load.Callers}&among={load.Among}&seconds={Seconds}";
         await WarmUp(() => Call(0), Compiled);
         return new(
-            isOnLeader ? "tables" : "the same on a follower", [.. _tables.Running.Values.Select(one => one.Id)],
+            name, [.. tables.Running.Values.Select(one => one.Id)],
             async measure => await measure(() => Call(load.Callers > 1 ? SnapshotEntries : 0)));
 
-        async Task<double> Compiled() => (await _tables.Facts()).Sum(node => node.CompiledSeconds);
+        async Task<double> Compiled() => (await tables.Facts()).Sum(node => node.CompiledSeconds);
 
         async Task<TimedCalls> Call(int least) =>
-            Count(_tables, load, await _tables.At<TimedCalls>(isOnLeader, $"{path}&least={least}"));
+            Count(tables, load, await tables.At<TimedCalls>(isOnLeader, $"{path}&least={least}"));
     }
 
     /// <summary>Warms the client up, and finds the size of the pool that suits it best.</summary>
@@ -147,7 +182,7 @@ internal sealed class BesidePostgres : IAsyncDisposable
         foreach (var (side, count) in _acknowledged)
         {
             await using var shop = side is PostgresServer server ? new PostgresShop(_databases[server], 1) : null;
-            var totals = await (shop?.Totals() ?? _tables.AtLeader<long[]>("totals"));
+            var totals = await (shop?.Totals() ?? ((TableProcesses)side).AtLeader<long[]>("totals"));
             Assert.Equal([count, count], totals);
         }
 
@@ -160,6 +195,9 @@ internal sealed class BesidePostgres : IAsyncDisposable
     private sealed class Entrant(string name, int[] processes, Func<Func<Func<Task<TimedCalls>>, Task>, Task> prepare)
     {
         private readonly List<(TimedCalls Calls, double CpuSeconds, long Bytes)> _runs = [];
+
+        /// <summary>The one to which its ratio refers, if that is not the first.</summary>
+        public Entrant? Rival { get; set; }
 
         public Task Measure() => prepare(async run =>
         {

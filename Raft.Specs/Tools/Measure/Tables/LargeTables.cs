@@ -79,7 +79,7 @@ internal sealed class LargeTables(Action<string> say) : IAsyncDisposable
         var clock = Stopwatch.StartNew();
         await _nodes.Kill(0);
         await _nodes.Start(0);
-        await _nodes.Responds(0, "has");
+        await _nodes.Responds(0, "ready");
         say($"  from kill -9 until it serves: {clock.Elapsed.TotalSeconds:F1} s");
 
         var file = Path.Combine(_nodes.Folder, "output");

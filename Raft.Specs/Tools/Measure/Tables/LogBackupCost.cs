@@ -89,7 +89,7 @@ internal sealed class LogBackupCost(Action<string> say) : IAsyncDisposable
     {
         var files = new HistoryFiles(name => File.OpenRead(Path.Combine(Backups, name)), _with.Folder, (_, _) => { });
         var names = Directory.GetFiles(Backups).Select(Path.GetFileName).OfType<string>();
-        var shard = new BackupListing(names, files).HistoriesOf(TableProcess.Group).Single().Shards.Single();
+        var shard = new BackupListing(names, files).HistoriesOf(ReservationService.Group).Single().Shards.Single();
         var first = shard.Spans.Single().Backups[0];
 
         // The first pass is for the JIT compiler.
@@ -110,11 +110,11 @@ internal sealed class LogBackupCost(Action<string> say) : IAsyncDisposable
     {
         var clock = Stopwatch.StartNew();
         await using var raft = HostProcess.Start(
-            "restore", Backups, "--at", "latest", "--group", TableProcess.Group, "--config", $"{_with.DataOf(0)}.json");
+            "restore", Backups, "--at", "latest", "--group", ReservationService.Group, "--config", $"{_with.DataOf(0)}.json");
         Assert.True(await raft.Exit(TimeSpan.FromHours(1)) == 0, $"raft restore: {raft.Output}{raft.Error}");
         say($"raft restore --at latest: {clock.Elapsed.TotalSeconds:F0} s");
         await Task.WhenAll(Enumerable.Range(0, 3).Select(_with.Start));
-        await _with.Responds(0, "has");
+        await _with.Responds(0, "ready");
         var totals = await _with.Get<long[]>(0, "totals");
         var seconds = counts.Count(count => count > totals[0]);
         say($"after the loss of all disks: {totals[0]:N0} of {_acknowledged:N0} orders are back. The others are from "

@@ -7,6 +7,12 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
 {
     private const double TicksPerSecond = 100;
 
+    /// <summary>The machine, because ratios to other systems depend on it.</summary>
+    public static string Processor =>
+        $"{Environment.ProcessorCount} cores of " + (File.ReadLines("/proc/cpuinfo")
+            .FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(": ")[^1]
+            ?? "an unknown processor");
+
     /// <summary>Waits until background work has ended, so that it counts here and slows no rival.</summary>
     public static async Task<ProcessUsage> WhenQuiet(int[] processes)
     {

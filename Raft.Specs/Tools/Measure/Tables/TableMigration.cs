@@ -51,7 +51,7 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
         {
             await _nodes.Kill(node);
             await _nodes.Start(node);
-            await _nodes.Responds(node, "has");
+            await _nodes.Responds(node, "ready");
         }
 
         var converting = await Warm();

@@ -21,6 +21,9 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
     /// <summary>Whether the next processes get the release with a migration.</summary>
     public bool Migrates { get; set; }
 
+    /// <summary>A compiled <see cref="ReservationService"/> to run instead, or null.</summary>
+    public string? Program { get; set; }
+
     /// <summary>More HOCON for the next processes.</summary>
     public string Hocon { get; set; } = "";
 
@@ -45,9 +48,11 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
         }));
 
         // In a container, .NET limits its heap to three quarters of the memory.
-        var process = Running[node] = HostProcess.StartSpecs(
-            memoryBytes == 0 ? [] : new() { ["DOTNET_GCHeapHardLimit"] = $"{memoryBytes / 4 * 3:x}" },
-            TableProcess.Verb, $"{DataOf(node)}.json");
+        Dictionary<string, string> limit =
+            memoryBytes == 0 ? [] : new() { ["DOTNET_GCHeapHardLimit"] = $"{memoryBytes / 4 * 3:x}" };
+        var process = Running[node] = Program is null
+            ? HostProcess.StartSpecs(limit, TableProcess.Verb, $"{DataOf(node)}.json")
+            : HostProcess.StartVersion(Program, limit, $"{DataOf(node)}.json");
         process.Follow(line => File.AppendAllLines($"{DataOf(node)}.log", [line]));
         return Responds(node, "facts");
     }
@@ -56,7 +61,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
     {
         await Task.WhenAll(Enumerable.Range(0, founders).Select(Start));
         await Run("bootstrap");
-        await Responds(0, "has");
+        await Responds(0, "ready");
     }
 
     public async Task Kill(int node)
@@ -72,8 +77,8 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     public async Task<T> Get<T>(int node, string path) => (await _client.GetFromJsonAsync<T>($"{UrlOf(node)}/{path}"))!;
 
-    public Task<TableProcess.Facts[]> Facts() =>
-        Task.WhenAll(Running.Keys.Select(node => Get<TableProcess.Facts>(node, "facts")));
+    public Task<ReservationService.Facts[]> Facts() =>
+        Task.WhenAll(Running.Keys.Select(node => Get<ReservationService.Facts>(node, "facts")));
 
     public Task<T> AtLeader<T>(string path) => At<T>(isLeader: true, path);
 
@@ -81,7 +86,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
         await Get<T>(Math.Max(0, Array.FindIndex(await Facts(), node => node.Leads == isLeader)), path);
 
     /// <summary>Runs a command of the program <c>raft</c> on the group.</summary>
-    public Task Operate(params string[] arguments) => Run([.. arguments, "--group", TableProcess.Group]);
+    public Task Operate(params string[] arguments) => Run([.. arguments, "--group", ReservationService.Group]);
 
     public async ValueTask DisposeAsync()
     {
