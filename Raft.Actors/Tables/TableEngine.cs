@@ -160,17 +160,19 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                     WhyFull = leader.WhyFull is { } full && _machine.Grows(_handlers, command) != false ? full : null,
                 };
                 (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
+                result = CatalogFacts.Confirm(result, before.Binding.HasFacts, context.Index);
+                if (leader.HasFormerRows)
+                    tables.Rows.FindFormer(result.Rows);
             }
 
-            result = CatalogFacts.Confirm(result, before.Binding.HasFacts, context.Index);
+            command = result.Write(leader.HasFormerRows);
             if (began is { } start)
                 ChoreTime = _now!() - start;
         }
 
         _unapplied.Add(context, result, before.After(result.Rows, context.Index));
         var failure = result.Failure;
-        return new(
-            isInLog ? command : result.Write(), result.Reply, failure?.Message, bug, failure?.IsTemporary == true);
+        return new(command, result.Reply, failure?.Message, bug, failure?.IsTemporary == true);
     }
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> payload)
@@ -183,18 +185,15 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         };
         lock (store.Gate)
         {
-            // Each node reads what it replaces, so that its hash shows a row that differs from the leader's.
             foreach (var row in result.Rows)
             {
-                var old = store.View.Find(row);
-                if (old is null && !row.IsDeleted)
-                    _deleted.Added(row);
+                changed.Add(row, store.View);
                 if (!row.IsDeleted)
-                    store.Put(row, old);
-                else if (old is not null)
-                    store.Remove(old);
-                if (row.Table.Number == TableHead.Data.Number && (row.IsDeleted ? old : row) is { } shown)
-                    changed.Add(shown, row.IsDeleted);
+                    _deleted.Added(row);
+                if (row.Former.IsKnown)
+                    store.PutUnread(row);
+                else
+                    store.Replace(row);
             }
 
             store.Head.Position = context.Index;

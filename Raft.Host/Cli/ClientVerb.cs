@@ -99,7 +99,10 @@ internal abstract class ClientVerb : Verb
         };
 
     /// <summary>A client for the routes of an application's group, which the paths of its members lack.</summary>
-    protected ClusterClient MachineGroup(ParseResult line) => _embedded is { } group
+    protected ClusterClient MachineGroup(ParseResult line) => MachineGroup(line, _embedded);
+
+    /// <summary>The same for another group, such as a shard of <see cref="Set"/>.</summary>
+    protected ClusterClient MachineGroup(ParseResult line, EmbeddedGroup? group) => group is not null
         ? new([.. group.Nodes.Select(EmbeddedGroup.Above).Distinct()], TimeoutOf(line), _access.Read(line))
         {
             IsEmbedded = true,
@@ -150,11 +153,11 @@ internal abstract class ClientVerb : Verb
                     $"these hosts lack {name}-1, so they cannot answer for the whole set. Name one shard at a time");
         }
 
-        return Set is null ? Fail(line, why)
-            : IsForSets ? null
-            : throw new UsageException(
-                $"{name} is a set of {Set.Count} shards, and this command is for one group, such as --group {name}-1");
+        return Set is null ? Fail(line, why) : IsForSets ? null : throw NeedsOneGroup(Set);
     }
+
+    protected static UsageException NeedsOneGroup(EmbeddedSet set) => new(
+        $"{set.Name} is a set of {set.Count} shards, and this command is for one group, such as --group {set.Name}-1");
 
     /// <summary>Only the first of the nodes.</summary>
     protected ClusterClient FirstNode(ParseResult line) => new([Nodes(line)[0]], TimeoutOf(line), _access.Read(line));

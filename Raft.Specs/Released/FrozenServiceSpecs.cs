@@ -33,6 +33,28 @@ public sealed class FrozenServiceSpecs
         AssertThePlacedTablesOpen(Release.Of(version).Folder);
 
     [Fact]
+    public Task One_command_gives_all_shards_of_0_7_0_the_new_format() => OnEachHost<TableErrands>(
+        Path.Combine(Release.Of("0.7.0").Folder, FrozenPlacement.TablesFolder),
+        async (client, _, host) =>
+            Assert.Equal(3 + host, await client.Send(new TableErrands.NoteOnce($"from {host}"))),
+        async root =>
+        {
+            string[] set = ["--group", FrozenPlacement.Name, "--nodes", root];
+            Assert.Contains(
+                $"raft tables --group {FrozenPlacement.Name} --upgrade-format",
+                (await CliRun.RunPatiently(["status", .. set])).Error);
+
+            var done = await Wait.For(
+                "all hosts know each other", () => CliRun.Run(["tables", "--upgrade-format", .. set]),
+                run => run.Code == 0);
+
+            Assert.Equal($"{FrozenPlacement.Name} uses the format of 0.8.0", done.Output.Trim());
+            await Wait.For(
+                "the hint is gone", () => CliRun.Run(["status", .. set]),
+                run => run.Code == 0 && !run.Error.Contains("--upgrade-format", StringComparison.Ordinal));
+        });
+
+    [Fact]
     public async Task The_tables_of_this_build_and_of_each_release_keep_their_rows_receipts_and_pending_work()
     {
         using var present = TempFolder.Create("frozen");
@@ -94,7 +116,8 @@ public sealed class FrozenServiceSpecs
         });
 
     /// <summary>Starts a copy of a placed set at new addresses, and checks each shard through each host.</summary>
-    private static async Task OnEachHost<TMachine>(string frozen, Func<IRaftClient<TMachine>, int, int, Task> check)
+    private static async Task OnEachHost<TMachine>(
+        string frozen, Func<IRaftClient<TMachine>, int, int, Task> check, Func<string, Task>? operate = null)
         where TMachine : RaftMachine
     {
         using var folder = TempFolder.Create("frozen");
@@ -114,6 +137,7 @@ public sealed class FrozenServiceSpecs
         await using var set = new PlacedHosts<TMachine>(folder, ports);
         await set.GrowTo(ports.Length);
         await set.Settled();
+        await (operate?.Invoke(set.Root) ?? Task.CompletedTask);
 
         for (var shard = 1; shard <= FrozenPlacement.Shards; shard++)
         {

@@ -26,15 +26,15 @@ internal sealed record ClockResetBody(long Index, long BackMs);
 /// <summary>The tables of a group.</summary>
 internal sealed record TablesBody(IReadOnlyList<Actors.Machines.TableSummary> Items);
 
-/// <summary>The entry that has dropped an index, or has begun its build.</summary>
-internal sealed record IndexChangedBody(long Index);
+/// <summary>The entry that has dropped an index, has begun its build, or has upgraded the format.</summary>
+internal sealed record TablesChangedBody(long Index);
 
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(FailuresBody))]
 [JsonSerializable(typeof(DismissedBody))]
 [JsonSerializable(typeof(TablesBody))]
 [JsonSerializable(typeof(Actors.Machines.RowsPage))]
-[JsonSerializable(typeof(IndexChangedBody))]
+[JsonSerializable(typeof(TablesChangedBody))]
 [JsonSerializable(typeof(ClockBody))]
 [JsonSerializable(typeof(ClockResetBody))]
 internal sealed partial class MachineJson : JsonSerializerContext

@@ -63,7 +63,7 @@ public sealed record StatusBody(
     /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
     public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
 
-    /// <summary>Advice about a setting that works, but is not safe for production. Usually absent.</summary>
+    /// <summary>Advice about a setting that is not safe for production, or a step that is left. Usually absent.</summary>
     public string? Hint { get; init; }
 
     /// <summary>The body for a node's status.</summary>
@@ -96,7 +96,7 @@ public sealed record StatusBody(
     {
         Diverged = status.Divergence is { StopsServing: true } ? true : null,
         Problem = status.Problem(group),
-        Hint = status.Founding?.Hint(),
+        Hint = Hints(status.Founding?.Hint(), AspNetCore.TablesApi.FormatHint(status.Configuration, group)),
         History = status.History,
         OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
         Version = OwnVersion,
@@ -106,6 +106,10 @@ public sealed record StatusBody(
         QuotaBytes = status.MaxStateBytes,
         Alarms = AlarmBody.Of(status),
     };
+
+    /// <summary>The value of <see cref="Hint"/> for several, of which some are null.</summary>
+    internal static string? Hints(params string?[] hints) =>
+        string.Join(' ', hints.OfType<string>()) is [_, ..] all ? all : null;
 
     // After the + comes the commit.
     internal static string OwnVersion { get; } = typeof(StatusBody).Assembly

@@ -1,12 +1,25 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.AspNetCore;
 
-/// <summary>The tables of a <c>RaftTableMachine</c>, and an operator's requests for their indexes.</summary>
+/// <summary>The tables of a <c>RaftTableMachine</c>, and an operator's requests for their indexes and format.</summary>
 internal static class TablesApi
 {
+    public const string FormatRoute = "/v1/format/upgrade";
+
+    /// <summary>The hint for a group of tables that has not taken that step; otherwise null.</summary>
+    /// <param name="members">Its configuration.</param>
+    /// <param name="group">Its name, or that of its set.</param>
+    public static string? FormatHint(ClusterConfiguration members, string? group) =>
+        members is { Level: >= FeatureLevel.Tables, LibraryLevel: < FeatureLevel.FormerRows }
+            ? "The tables keep the format of RaftAkka 0.7.0, so you can still go back to that version. The new format "
+                + "is faster, and ends that for good. When all hosts have 0.8.0 and you are sure to stay, run raft "
+                + $"tables --group {group} --upgrade-format."
+            : null;
+
     public static async Task List(GroupSite site, HttpContext context)
     {
         if (await Begin(site, context) is not var (_, tables))
@@ -34,18 +47,24 @@ internal static class TablesApi
     public static Task RebuildIndex(GroupSite site, HttpContext context) =>
         ChangeIndex(site, context, TableRequestKind.RebuildIndex);
 
+    public static Task UpgradeFormat(GroupSite site, HttpContext context) =>
+        Order(site, context, TableMessages.Request(TableRequestKind.UpgradeFormat));
+
     /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
     public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>
         site.Group.Link.Tables is not null || await Begin(site, context) is not null;
 
-    /// <summary>The leader does that, so this host needs no replica.</summary>
-    private static async Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind)
+    private static Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind) => Order(
+        site, context,
+        TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!)));
+
+    /// <summary>The leader carries it out, so this host needs no replica.</summary>
+    private static async Task Order(GroupSite site, HttpContext context, ReadOnlyMemory<byte> request)
     {
-        var request = TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!));
         if (await ContentsApi.Read(context) is { } asked && await HasTables(site, context)
             && await AdminRequestsApi.Order(site, context, request, asked) is { } done)
             await context.Response.WriteAsJsonAsync(
-                new IndexChangedBody(done.Index), MachineJson.Bodies.IndexChangedBody);
+                new TablesChangedBody(done.Index), MachineJson.Bodies.TablesChangedBody);
     }
 
     /// <summary>The problems of an index or a fill quote rows.</summary>

@@ -33,6 +33,9 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which tables can have migrations and widened types.</summary>
     public const int Migrations = 3;
 
+    /// <summary>The library's level from which a result of tables says which rows it replaces.</summary>
+    public const int FormerRows = 3;
+
     /// <summary>
     /// The state machine's level of every log with tables. No <c>RaftMachine</c> of any version reaches it, so none
     /// takes such a log for its own.

@@ -32,10 +32,14 @@ internal sealed class AppliedRows(CatalogBinding binding, TableRelease release) 
         index, new RaftTableChange(index, follows && !HasSwitched && binding.Fit == TableFit.Fits ? this : null), null,
         null);
 
-    /// <summary>Notes a change. A deletion has only the sortable bytes of its key, so it needs the old row.</summary>
-    public void Add(Row row, bool isRemoved)
+    /// <summary>Notes a change. Readers get a removed row too, and a result lacks that, so this reads it.</summary>
+    /// <param name="change">A row of the result.</param>
+    /// <param name="before">The state without it.</param>
+    public void Add(Row change, RowView<TableHead> before)
     {
-        if (binding.TableOf(row) is null)
+        var isRemoved = change.IsDeleted;
+        if (change.Table.Number != TableHead.Data.Number || binding.TableOf(change) is null
+            || (isRemoved ? before.Find(change) : change) is not { } row)
             return;
         _rows.Add((row, isRemoved));
         // An old row may share its bytes with the other rows of its result.

@@ -20,7 +20,10 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             ?? throw rows.Damage($"an index of {table.Stored.Name} has an entry without a row");
     }
 
-    /// <summary>Follows a change of the row in all indexes, also in those that are being built.</summary>
+    /// <summary>
+    /// Follows a change of the row in all indexes, also in those that are being built. A complete index has the entry
+    /// for the old values and none for the new ones, so the leader need not look for them.
+    /// </summary>
     public void Replace(TableRow? old, TableRow? next)
     {
         var (before, after) = (JsonOf(old), JsonOf(next));
@@ -31,15 +34,16 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             if (build is { IsStuck: true } || gone.Bytes.AsSpan().SequenceEqual(added.Bytes))
                 continue;
             if (gone.Bytes is not null)
-                tables.Rows.Put(EntryOf(gone.Bytes));
-            if (Add(index, added, next ?? default) is { } problem && build is null or { Problems.IsEmpty: true })
+                tables.Rows.Put(KeyOf(gone.Bytes), build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default);
+            if (Add(index, added, next ?? default, build is null ? FormerRow.Of(null) : default) is { } problem
+                && build is null or { Problems.IsEmpty: true })
                 throw tables.Fail(Refusal(index, columns, problem));
         }
     }
 
     /// <summary>Adds the row to an index that is being built. Returns how it violates that index, or null.</summary>
     public string? Build(TableIndex index, Shape[] columns, TableRow row) =>
-        Add(index, ValuesOf(JsonOf(row), index, columns), row);
+        Add(index, ValuesOf(JsonOf(row), index, columns), row, default);
 
     /// <summary>The id of the index and the row's values, or no bytes if the row is not in the index.</summary>
     private static Values ValuesOf(JsonElement? row, TableIndex index, Shape[] columns)
@@ -74,10 +78,13 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
 
     private JsonElement? JsonOf(TableRow? row) => row is { } known ? StoredJson.Parse(table.Complete(known)) : null;
 
-    private Row EntryOf(byte[] values) =>
+    private Row KeyOf(byte[] values) =>
         Row.Key(TableHead.Entries, (byte[])[.. values, .. key.Name.Span[table.Stored.Prefix.Length..]]);
 
-    private string? Add(TableIndex index, Values values, TableRow row)
+    private Row EntryOf(byte[] values) =>
+        KeyOf(values).With(new CompactWriter(2).Number(key.Name.Length - table.Stored.Prefix.Length).Written);
+
+    private string? Add(TableIndex index, Values values, TableRow row, FormerRow present)
     {
         if (values.Bytes is null)
             return null;
@@ -91,7 +98,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
                 .FirstOrDefault(one => Row.Order.Compare(one, entry) != 0);
         if (other is not null)
             return $"{row.KeyText} has the same values as {TableRow.Of(RowOf(other, table, tables.Rows)).KeyText}";
-        tables.Rows.Put(entry.With(new CompactWriter(2).Number(entry.Name.Length - values.Bytes.Length).Written));
+        tables.Rows.Put(entry, present);
         return null;
     }
 

@@ -93,14 +93,15 @@ internal sealed class Receipts(
                 StoredJson.Parse(TypedBytes.JsonIn(bytes.WriteJson(read.Value, type, Purpose.Answer))));
     }
 
+    /// <summary>Stores the receipt, after <see cref="Exists"/> has found none that holds.</summary>
     public void Keep(ReadOnlyMemory<byte> reply)
     {
         if (_old is not null)
             tables.Rows.Put(SecondRow(EndOf(_old)));
         var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
-        tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written));
+        tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written), FormerRow.Of(null));
         value.Number(Math.Min(command.Revision, tables.Catalog.Revision)).Blob(command.Json.Span).Blob(reply.Span);
-        tables.Rows.Put(key.With(value.Written));
+        tables.Rows.Put(key.With(value.Written), FormerRow.Of(_old));
     }
 
     /// <summary>Such a key was left out by mistake, and would make different requests look like one.</summary>

@@ -123,11 +123,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
                 + "(raft.max-command-size). Split the work into several commands"));
     }
 
-    public (long Rows, long Bytes) SizeOf(StoredTable table)
-    {
-        var from = new CompactReader(rows.Find(MetaRows.Key(MetaKind.Size, table.Id))?.Value ?? default);
-        return (from.Number(), from.Number());
-    }
+    public (long Rows, long Bytes) SizeOf(StoredTable table) =>
+        SizeIn(rows.Find(MetaRows.Key(MetaKind.Size, table.Id)));
 
     /// <summary>The job of an index that is not ready, or null.</summary>
     public TableJob? BuildOf(TableIndex index) => Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id);
@@ -142,13 +139,15 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         if (table.Indexes.Length > 0)
             new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
         var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
-        rows.Put(row);
+        rows.Put(row, FormerRow.Of(old));
         if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
         {
-            var (count, bytes) = SizeOf(table.Stored);
+            var sizeKey = MetaRows.Key(MetaKind.Size, table.Stored.Id);
+            var size = rows.Find(sizeKey);
+            var (count, bytes) = SizeIn(size);
             count += old is null ? 1 : next is null ? -1 : 0;
-            rows.Put(MetaRows.Key(MetaKind.Size, table.Stored.Id)
-                .With(new CompactWriter(16).Number(count).Number(bytes + growth).Written));
+            rows.Put(
+                sizeKey.With(new CompactWriter(16).Number(count).Number(bytes + growth).Written), FormerRow.Of(size));
         }
 
         CheckSize();
@@ -186,6 +185,12 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
         static IEnumerable<TableIndex> Only(TableCatalog one, TableCatalog other) =>
             one.Indexes.ExceptBy(other.Indexes.Select(index => index.Id), index => index.Id);
+    }
+
+    private static (long Rows, long Bytes) SizeIn(Row? size)
+    {
+        var from = new CompactReader(size?.Value ?? default);
+        return (from.Number(), from.Number());
     }
 
     /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>

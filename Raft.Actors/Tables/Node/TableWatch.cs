@@ -101,6 +101,10 @@ internal sealed class TableWatch(
             return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
         if (AwaitsLibrary && TableMessages.ReadRequest(command) is null)
             return new CommandAnswer.NotCommitted($"the leader cannot use its release, because {tables.NeedsLibrary}");
+        // The members are checked with the level. A shard can also move to any other host of its set.
+        if (TableMessages.ReadRequest(command) is (TableRequestKind.UpgradeFormat, _)
+            && Replica.Levels.HostsBehind(new(0, FeatureLevel.FormerRows)).ToList() is [_, ..] hosts)
+            return CommandAnswer.NeedsUpgrade.Of(hosts);
         var order = ActivationRequest.Read(command) is { } read && read.Version > tables.Versions.Active
             ? read
             : default;

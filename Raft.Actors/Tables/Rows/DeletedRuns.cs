@@ -47,7 +47,7 @@ internal sealed class DeletedRuns
         }
     }
 
-    /// <summary>The applied state gets a row with a new key.</summary>
+    /// <summary>The applied state gets a row, whose key may be new.</summary>
     public void Added(Row row)
     {
         if (Find(row) is not { } run)

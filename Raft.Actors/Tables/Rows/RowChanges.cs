@@ -17,8 +17,13 @@ internal sealed class RowChanges(RowTree? rows = null)
 
     public Row? Find(Row key) => _rows.Find(key);
 
-    public void Put(Row row) =>
-        Bytes += TableResult.SizeOf(row) - (_rows.Put(row) is { } old ? TableResult.SizeOf(old) : 0);
+    /// <summary>Returns the earlier change of that row, or null.</summary>
+    public Row? Put(Row row)
+    {
+        var old = _rows.Put(row);
+        Bytes += TableResult.SizeOf(row) - (old is null ? 0 : TableResult.SizeOf(old));
+        return old;
+    }
 
     /// <summary>The changes from one key up to another, which no row has.</summary>
     public IEnumerable<Row> Between(Row low, Row high, bool isDescending) => _rows

@@ -25,7 +25,9 @@ internal enum ResultOutcome : byte
 /// </param>
 /// <param name="Outcome">The outcome.</param>
 /// <param name="Reply">The reply; or the name of the leader that needs an upgrade.</param>
-/// <param name="Rows">The rows to write and to delete.</param>
+/// <param name="Rows">
+/// The rows to write and to delete. From <see cref="FeatureLevel.FormerRows"/> on, each says what it replaces.
+/// </param>
 internal sealed record TableResult(
     MachineEntry Cause, long Previous, ResultOutcome Outcome, ReadOnlyMemory<byte> Reply, Row[] Rows)
 {
@@ -37,6 +39,9 @@ internal sealed record TableResult(
     /// and effects can last much longer, so they always get a copy.
     /// </summary>
     public const int SharedBytes = 1024;
+
+    // The bits of a row's kind. Version 0.7.0 knows only the first.
+    private const byte Deleted = 1, HasFormer = 2;
 
     public CommandFailedException? Failure => Outcome == ResultOutcome.Committed ? null
         : new(TypedBytes.ReasonIn(Cause.Command) ?? "")
@@ -59,7 +64,8 @@ internal sealed record TableResult(
         for (var at = 0; at < result.Rows.Length && !from.Broken; at++)
         {
             var table = TableHead.Layout.Tables[from.UpTo(TableHead.Receipts.Number)];
-            var (name, number, isDeleted) = (from.Blob(), from.Number(), from.Flag());
+            var (name, number, kind) = (from.Blob(), from.Number(), from.UpTo(Deleted | HasFormer));
+            var isDeleted = (kind & Deleted) != 0;
             var value = isDeleted ? default : from.Blob();
             if (payload.Length > SharedBytes || table.Number == TableHead.Meta.Number)
             {
@@ -68,6 +74,8 @@ internal sealed record TableResult(
             }
 
             result.Rows[at] = isDeleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
+            if ((kind & HasFormer) != 0)
+                result.Rows[at].Former = FormerRow.Read(ref from);
         }
 
         if (!from.Complete)
@@ -77,15 +85,19 @@ internal sealed record TableResult(
             + "skipped: give the node an empty data folder and add it again, or restore a backup");
     }
 
-    public ReadOnlyMemory<byte> Write()
+    /// <param name="withFormerRows">Whether all rows know what they replace, and all members can read that.</param>
+    public ReadOnlyMemory<byte> Write(bool withFormerRows)
     {
         var to = new CompactWriter(Reply.Length + Rows.Sum(SizeOf) + 64).Raw(ResultFrame.Mark)
             .Blob(Cause.Write().Span).Number(Previous).Byte((byte)Outcome).Blob(Reply.Span).Number(Rows.Length);
         foreach (var row in Rows)
         {
-            to.Byte(row.Table.Number).Blob(row.Name.Span).Number(row.Number).Flag(row.IsDeleted);
+            to.Byte(row.Table.Number).Blob(row.Name.Span).Number(row.Number)
+                .Byte((byte)((row.IsDeleted ? Deleted : 0) | (withFormerRows ? HasFormer : 0)));
             if (!row.IsDeleted)
                 to.Blob(row.Value.Span);
+            if (withFormerRows)
+                row.Former.WriteTo(to);
         }
 
         return to.Written;

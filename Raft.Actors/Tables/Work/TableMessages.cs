@@ -20,6 +20,9 @@ internal enum TableRequestKind : byte
 
     /// <summary>A <see cref="CorrectionOrder"/> follows. A leader of version 0.7.0 needs an upgrade for it.</summary>
     Correct = 5,
+
+    /// <summary>Raises the log to the newest format, which version 0.7.0 cannot read.</summary>
+    UpgradeFormat = 6,
 }
 
 /// <summary>The frames of those commands.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -45,6 +46,9 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 var corrector = new Corrector(release, tables, CorrectionOrder.Read(body), Leader?.History, clockMs);
                 Reply = corrector.Run();
                 return corrector.Name;
+            case (TableRequestKind.UpgradeFormat, _):
+                Leader?.NeedsLevel(FeatureLevel.FormerRows);
+                return "the format is upgraded";
             default:
                 throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka does not know this request");
         }

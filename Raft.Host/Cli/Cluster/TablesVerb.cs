@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.AspNetCore;
+using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Output;
 
@@ -20,6 +21,11 @@ internal sealed class TablesVerb : ClientVerb
         HelpName = "NAME",
     };
 
+    private readonly Option<bool> _upgrade = new("--upgrade-format")
+    {
+        Description = "Let a group or a whole set use the faster format of 0.8.0. It cannot go back to 0.7.0 then",
+    };
+
     public TablesVerb()
         : base(
             "tables",
@@ -29,16 +35,23 @@ internal sealed class TablesVerb : ClientVerb
     {
         Add(_drop);
         Add(_rebuild);
+        Add(_upgrade);
     }
 
     protected override bool IsForAnyGroup => true;
+
+    protected override bool IsForSets => true;
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var (drop, rebuild) = (line.GetValue(_drop), line.GetValue(_rebuild));
         if (drop is not null && rebuild is not null)
             throw new UsageException("give either --drop-index or --rebuild-index");
-        using var cluster = MachineGroup(line);
+        if (line.GetValue(_upgrade))
+            return (drop ?? rebuild) is null
+                ? await UpgradeFormat(line, cancel)
+                : throw new UsageException("give --upgrade-format without a change of an index");
+        using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
         if ((drop ?? rebuild) is not { } index)
         {
             var listed = await cluster.Get("/v1/tables", cancel);
@@ -51,6 +64,36 @@ internal sealed class TablesVerb : ClientVerb
             : await cluster.Write(HttpMethod.Delete, path, null, null, cancel);
         return Report(line, done, output =>
             output.WriteLine($"{index} is {(drop is null ? "being built" : "dropped")}"));
+    }
+
+    /// <summary>A shard that has the format already ignores the request, so an interrupted run can be repeated.</summary>
+    private async Task<int> UpgradeFormat(ParseResult line, CancellationToken cancel)
+    {
+        var answer = Set is null ? await Upgrade(MachineGroup(line)) : await UpgradeShards(Set);
+        return Report(line, answer, output => output.WriteLine($"{EmbeddedName} uses the format of 0.8.0"));
+
+        async Task<HttpAnswer> Upgrade(ClusterClient group)
+        {
+            using (group)
+                return await group.Write(HttpMethod.Post, TablesApi.FormatRoute, null, null, cancel);
+        }
+
+        async Task<HttpAnswer> UpgradeShards(EmbeddedSet set)
+        {
+            using var hosts = Cluster(line);
+            var (progress, last) = (new ShardProgress(line, "upgraded", set.Count), default(HttpAnswer)!);
+            foreach (var shard in set.Shards)
+            {
+                progress.Report(shard.Index);
+                var (group, unknown) = await EmbeddedGroup.Find(hosts, set.Roots, shard.Group, cancel);
+                last = unknown ?? await Upgrade(MachineGroup(line, group));
+                var where = $"{shard.Index} of {set.Count} shards are done, and {shard.Group} is not";
+                if (!last.Ok)
+                    return last with { Problem = last.Problem with { Detail = $"{where}: {last.Problem.Detail}" } };
+            }
+
+            return last;
+        }
     }
 
     private static void Print(TablesBody listed, TextWriter output)

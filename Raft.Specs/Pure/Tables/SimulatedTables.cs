@@ -2,6 +2,7 @@ using System.Text;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Tables.Rows;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Tables;
@@ -9,7 +10,8 @@ namespace Raft.Specs.Pure.Tables;
 /// <summary>
 /// Tables in one run of a simulation, on real files. Each start of a node draws a release, so a run is full of rollouts
 /// and rollbacks. Clients also send what nodes and operators do: declarations, chores, ticks and activations. Whatever
-/// a committed handler has read, also one that has then failed, must agree with the <see cref="TableModel"/>.
+/// a committed handler has read, also one that has then failed, must agree with the <see cref="TableModel"/>. In
+/// every other run, two nodes know only the format of 0.7.0 until they have restarted.
 /// </summary>
 internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMachineOnFiles, IDisposable
 {
@@ -20,6 +22,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
     private readonly Dictionary<long, TableModel> _states = new() { [0] = new([], [], []) };
     private readonly Dictionary<NodeId, NodeFiles> _files = [];
     private readonly List<Replica> _replicas = [];
+    private readonly bool _hasOldLibrary = seed % 2 == 0;
     private bool _isActivated;
     private string? _wrongRead;
 
@@ -49,8 +52,13 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
     public bool FlipBit(SimulatedNode node, Random random) => _files[node.Id].FlipBit(random);
 
-    public NodeSettings Adjust(SimulatedNode node, NodeSettings settings) =>
-        settings with { SnapshotEveryEntries = 15 + RandomOf(node).Next(100) };
+    public NodeSettings Adjust(SimulatedNode node, NodeSettings settings) => settings with
+    {
+        SnapshotEveryEntries = 15 + RandomOf(node).Next(100),
+        LibraryLevel = _hasOldLibrary && node.Ordinal < 2 && node.Crashes <= seed / 2 % 2
+            ? FeatureLevel.FormerRows - 1
+            : settings.LibraryLevel,
+    };
 
     public ReadOnlyMemory<byte> Command(Random random) => random.Next(60) switch
     {
@@ -60,6 +68,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
         18 => TableMessages.Request(TableRequestKind.DropIndex, Encoding.UTF8.GetBytes(Indexes[random.Next(3)])),
         19 => TableMessages.Request(TableRequestKind.RebuildIndex, Encoding.UTF8.GetBytes(Indexes[0])),
         20 => new ActivationRequest(2, IsRehearsal: false).Write(),
+        21 => TableMessages.Request(TableRequestKind.UpgradeFormat),
         _ => Write(new RandomTables.Work(random.Next(3) == 0 ? random.Next(10) : null)),
     };
 
@@ -131,6 +140,10 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
         protected override ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command)
         {
+            var isNew = FormerRowCheck.Before(Engine, command);
+            if (isNew && Members.LibraryLevel < FeatureLevel.FormerRows)
+                throw new CheckFailed($"{context.Index} has a format that the log's level does not announce");
+            run.Saw(!isNew ? "the old format" : run._hasOldLibrary ? "an upgraded format" : "the new format");
             try
             {
                 return Machine.Apply(context, command);

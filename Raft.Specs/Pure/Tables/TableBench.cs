@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Tables.Rows;
 
 namespace Raft.Specs.Pure.Tables;
 
@@ -104,6 +105,8 @@ public abstract class TableBench : ILeaderInputs
 
     public long? BatchUtcMs { get; set; }
 
+    public bool HasFormerRows { get; set; } = true;
+
     bool ILeaderInputs.Records => true;
 
     long ILeaderInputs.SpareBytes => long.MaxValue;
@@ -189,6 +192,7 @@ public abstract class TableBench : ILeaderInputs
         var (context, payload) = _uncommitted.Dequeue();
         var (index, term, clockMs) = context;
         Log.Add(new() { Index = index, Term = term, Kind = EntryKind.Command, ClockMs = clockMs, Payload = payload });
+        FormerRowCheck.Before(Engine, payload);
         return Engine.Apply(context, payload);
     }
 

@@ -17,7 +17,10 @@ public sealed class TableSimulationSpecs
         }
 
         string[] always =
-            ["a resumed state", "a restored state", "a query", "a repetition", "Failed", "NotNow", "Timer"];
+        [
+            "a resumed state", "a restored state", "a query", "a repetition", "Failed", "NotNow", "Timer",
+            "the old format", "the new format", "an upgraded format",
+        ];
         string[] rare =
         [
             "NeedsUpgrade", "Postponed", "Incompatible", "Undeclared", "a complete fill", "an index that is building",

@@ -130,6 +130,16 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     public FeatureLevel IfKnown(FeatureLevel level, bool isNewLeader) =>
         MustRaise(level) && Refuse(level, isNewLeader) is null ? level : default;
 
+    /// <summary>
+    /// The level with which a log begins its tables, or 0 for any other. A new group has no version to go back to, so
+    /// it takes the newest format that its hosts know. An existing one waits for its operator.
+    /// </summary>
+    public FeatureLevel ForNewTables(FeatureLevel next, bool isNewLeader) =>
+        OfLog.Machine < FeatureLevel.Tables && next.Machine >= FeatureLevel.Tables
+        && !HostsBehind(new(0, FeatureLevel.FormerRows)).Any()
+            ? IfKnown(next.And(new(0, FeatureLevel.FormerRows)), isNewLeader)
+            : default;
+
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
     public bool MustRaise(FeatureLevel needed) => !OfLog.Covers(needed);
 

@@ -31,6 +31,7 @@ internal sealed class LogAppender(
         var level = replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
             .And(replica.Levels.IfKnown(new(0, replica.WantedLibraryLevel), isNew))
             .And(new(propose.Level, propose.LibraryLevel)).And(replica.Levels.OfLog);
+        level = level.And(replica.Levels.ForNewTables(level, isNew));
         if (replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
         else if (replica.Levels.MustRaise(level) && !change.IsCommitted)

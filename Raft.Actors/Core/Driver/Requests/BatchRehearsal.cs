@@ -27,6 +27,8 @@ internal sealed class BatchRehearsal(
 
     bool ILeaderInputs.Records => _ahead!.LibraryLevel >= FeatureLevel.Records;
 
+    bool ILeaderInputs.HasFormerRows => _ahead!.LibraryLevel >= FeatureLevel.FormerRows;
+
     int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
 
     string? ILeaderInputs.WhyFull => node.DiskRoom.WhyFull;

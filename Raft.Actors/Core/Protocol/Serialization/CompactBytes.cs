@@ -46,6 +46,12 @@ internal sealed class CompactWriter(int capacity = 64)
         return this;
     }
 
+    public CompactWriter Checksum(uint value)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(Take(sizeof(uint)), value);
+        return this;
+    }
+
     public CompactWriter Blob(ReadOnlySpan<byte> value) => Number(value.Length).Raw(value);
 
     /// <summary>Writes bytes without their length.</summary>
@@ -128,6 +134,9 @@ internal struct CompactReader(ReadOnlyMemory<byte> bytes)
         var value = Take(sizeof(long));
         return value.IsEmpty ? 0 : BinaryPrimitives.ReadInt64LittleEndian(value.Span);
     }
+
+    public uint Checksum() =>
+        Take(sizeof(uint)) is { IsEmpty: false } value ? BinaryPrimitives.ReadUInt32LittleEndian(value.Span) : 0;
 
     public ReadOnlyMemory<byte> Blob() => Take(Number());
 

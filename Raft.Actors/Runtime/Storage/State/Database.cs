@@ -47,6 +47,9 @@ internal sealed class Database : IDisposable
     /// <summary>Whether a transaction has begun.</summary>
     public bool IsInTransaction => raw.sqlite3_get_autocommit(_handle) == 0;
 
+    /// <summary>The number of rows that the last statement has written or deleted.</summary>
+    public int ChangedRows => raw.sqlite3_changes(_handle);
+
     /// <summary>Opens another connection to the file. Any thread may call this.</summary>
     public Database Another(long cacheBytes) => new(_file, cacheBytes, Checksums);
 

@@ -3,6 +3,7 @@ using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Specs.Pure.Tables.Rows;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Tables.Node;
@@ -29,6 +30,7 @@ internal abstract class WatchedTables(
 
     protected override ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command)
     {
+        FormerRowCheck.Before(Engine, command);
         try
         {
             return Machine.Apply(context, command);

@@ -24,6 +24,9 @@ internal sealed class PlacedHosts<TMachine>(string data, int[] ports) : IAsyncDi
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = MaxWait };
     private readonly List<WebApplication> _apps = [];
 
+    /// <summary>The address of <c>MapRaft</c> on the first host.</summary>
+    public string Root => $"{_apps[0].Urls.Single()}/raft";
+
     /// <summary>Starts three hosts, and founds the set on them.</summary>
     public async Task Found()
     {
@@ -69,7 +72,7 @@ internal sealed class PlacedHosts<TMachine>(string data, int[] ports) : IAsyncDi
             await Task.Delay(250, late.Token);
     }
 
-    private Uri Url(string route) => new($"{_apps[0].Urls.Single()}/raft/{route}");
+    private Uri Url(string route) => new($"{Root}/{route}");
 
     private WebApplication Build(int host)
     {

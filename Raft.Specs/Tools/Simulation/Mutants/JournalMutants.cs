@@ -46,7 +46,7 @@ internal static class JournalMutants
         new("a persistent actor's replaced snapshot keeps its room", nameof(JournalParts),
             "Remove(SnapshotEntry.Read(old.Value).Parts);", "Remove(default);") { Spec = Rules },
         new("a persistent actor's deleted row returns from the disk", nameof(RowLayer),
-            "row.IsDeleted && old.IsNew", "row.IsDeleted") { Spec = Simulated },
+            "old is { IsNew: true }", "old is not null") { Spec = Simulated },
         new("a persistent actor's rows are invisible during their commit", nameof(RowView<>),
             "Recent.Find(key) ?? Captured?.Find(key)", "Recent.Find(key)") { Spec = Simulated },
         new("a persistent actor's rows are lost with a snapshot that was not saved", nameof(RowStore<>),

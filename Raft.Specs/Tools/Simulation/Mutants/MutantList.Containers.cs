@@ -15,7 +15,7 @@ internal static partial class MutantList
         .. OfTheCodecs, .. OfTheMachines, .. OfTheStore, .. OfTheOfflineTools, .. OfTheContainers, .. OfTheLocks,
         .. OfAutopilot, .. OfTheParts, .. OfTheHeartbeats, .. OfLeaders, .. OfSnapshots, .. OfTheComparison,
         .. OverloadMutants.All,
-        .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All,
+        .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All, .. ShortcutMutants.All,
         .. RolloutMutants.All, .. MigrationMutants.All, .. CatalogMutants.All, .. CorrectionMutants.All,
         .. LogBackupMutants.All,
     ];

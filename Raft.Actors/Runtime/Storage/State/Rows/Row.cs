@@ -40,17 +40,27 @@ internal sealed class Row
     /// <summary>Whether it is only a key. In a <see cref="RowLayer"/> it hides the older row with that key.</summary>
     public bool IsDeleted { get; }
 
-    /// <summary>Whether it hides no row below its <see cref="RowLayer"/>. Only that class uses it.</summary>
+    /// <summary>Whether it hides no row below its <see cref="RowLayer"/>.</summary>
     public bool IsNew { get; set; }
 
+    /// <summary>
+    /// In a result: the row that it replaces. In a <see cref="RowLayer"/>: the row that it hides, unless this node has
+    /// read that itself.
+    /// </summary>
+    public FormerRow Former { get; set; }
+
     /// <summary>What the row adds to the state.</summary>
-    public RowSum Sum => new(Name.Length + Value.Length + Overhead, FieldHash.Empty.And(Number).And(Checksum).Value);
+    public RowSum Sum => SumWith(Value.Length, Checksum);
 
     public static Row Key(RowTable table, ReadOnlyMemory<byte> name = default, long number = 0) =>
         new(table, name, number);
 
     /// <summary>Its key, for a bound that outlasts the row and must not keep a large value in memory.</summary>
     public Row CopyKey() => new(Table, Name.ToArray(), Number);
+
+    /// <summary>What another row with its key adds to the state.</summary>
+    public RowSum SumWith(int valueBytes, uint checksum) =>
+        new(Name.Length + valueBytes + Overhead, FieldHash.Empty.And(Number).And(checksum).Value);
 
     /// <summary>Whether it is from one key up to, and not including, another.</summary>
     public bool IsBetween(Row low, Row high) => Order.Compare(this, low) >= 0 && Order.Compare(this, high) < 0;

@@ -15,6 +15,8 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
             ? "name BLOB, PRIMARY KEY (name, number)) STRICT, WITHOUT ROWID;"
             : "PRIMARY KEY (number)) STRICT;") + LargeValues.SchemaOf(table)));
 
+    private RowSum _correction;                 // of the last transaction, which a repeated commit does not run again
+
     public long Position => file.Position;
 
     /// <inheritdoc cref="StateFile.PinnedLogBytes"/>
@@ -44,12 +46,18 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     public void Load(IEnumerable<Row> rows) => file.Load(() => Write(rows));
 
     /// <summary>Writes changes atomically and durably. After a failure the same call can be repeated.</summary>
-    public void Commit(long since, long position, THead head, IEnumerable<Row> rows) =>
-        file.Commit(since, position, () => Write(rows), writer =>
+    /// <returns>The head that the file has got: see <see cref="RowWriter.Correction"/>.</returns>
+    public THead Commit(long since, long position, THead head, IEnumerable<Row> rows)
+    {
+        file.Commit(since, position, () => _correction = Write(rows), writer =>
         {
             writer.Write7BitEncodedInt64(position);
-            head.WriteTo(writer);
+            Corrected().WriteTo(writer);
         });
+        return Corrected();
+
+        THead Corrected() => head with { Rows = head.Rows + _correction };
+    }
 
     public void Shrink() => file.Shrink();
 
@@ -57,28 +65,12 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     public void Dispose() => file.Dispose();
 
-    private void Write(IEnumerable<Row> rows)
+    /// <summary>Returns the <see cref="RowWriter.Correction"/>.</summary>
+    private RowSum Write(IEnumerable<Row> rows)
     {
-        var statements = new Statement?[THead.Layout.Tables.Count * 2];
-        var large = THead.Layout.Tables.Select(table => new LargeValues(file.Writer, table)).ToList();
-        try
-        {
-            foreach (var row in rows)
-            {
-                var table = row.Table;
-                var place = (table.Number * 2) + (row.IsDeleted ? 1 : 0);
-                var write = statements[place] ??= file.Writer.Prepare(row.IsDeleted
-                    ? $"DELETE FROM {table} WHERE {table.KeyCondition}"
-                    : $"INSERT OR REPLACE INTO {table} VALUES (?1, ?2, ?3{(table.HasNames ? ", ?4" : "")})");
-                var value = table.HasLargeValues && large[table.Number].TryKeep(row) ? [] : row.Value.Span;
-                RowReader.BindKey(row.IsDeleted ? write : write.Bind(2, value).Bind(3, row.Checksum), row).Execute();
-            }
-        }
-        finally
-        {
-            foreach (var statement in statements)
-                statement?.Dispose();
-            large.ForEach(values => values.Dispose());
-        }
+        using var writer = new RowWriter(file.Writer, THead.Layout, OpenReader);
+        foreach (var row in rows)
+            writer.Write(row);
+        return writer.Correction;
     }
 }

@@ -4,7 +4,7 @@ namespace Raft.Actors.Storage.State;
 internal sealed class RowLayer
 {
     /// <summary>The objects of a row, of its place in the tree, and of a small value.</summary>
-    private const int Overhead = 144;
+    private const int Overhead = 152;
 
     private readonly RowTree[] _tables;
 
@@ -56,21 +56,19 @@ internal sealed class RowLayer
     /// </summary>
     /// <param name="row">The row.</param>
     /// <param name="isNew">Whether the state has no row with this key.</param>
-    public void Put(Row row, bool isNew)
+    /// <returns>The row of this layer that it replaces, or null.</returns>
+    public Row? Put(Row row, bool isNew)
     {
         var rows = _tables[row.Table.Number];
         row.IsNew = isNew;
-        if (rows.Put(row) is { } old)
-        {
-            (Bytes, row.IsNew) = (Bytes - BytesOf(old), old.IsNew);
-            if (row.IsDeleted && old.IsNew)
-            {
-                rows.Remove(row);
-                return;
-            }
-        }
-
-        Bytes += BytesOf(row);
+        var old = rows.Put(row);
+        if (old is not null)
+            (Bytes, row.IsNew, row.Former) = (Bytes - BytesOf(old), old.IsNew, old.Former);
+        if (row.IsDeleted && old is { IsNew: true })
+            rows.Remove(row);
+        else
+            Bytes += BytesOf(row);
+        return old;
     }
 
     private static long BytesOf(Row row) => row.Name.Length + row.Value.Length + Overhead;

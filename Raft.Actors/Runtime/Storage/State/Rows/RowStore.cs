@@ -55,6 +55,36 @@ internal sealed class RowStore<THead> : IDisposable
         _recent.Put(row, isNew: old is null);
     }
 
+    /// <summary>Adds or deletes a row, and returns the one that was there. That takes a read.</summary>
+    public Row? Replace(Row row)
+    {
+        var old = View.Find(row);
+        row.Former = default;
+        if (!row.IsDeleted)
+            Put(row, old);
+        else if (old is not null)
+            Remove(old);
+        return old;
+    }
+
+    /// <summary>
+    /// Adds or deletes a row that knows its <see cref="Row.Former"/>, without a read. The next commit checks that.
+    /// </summary>
+    public void PutUnread(Row row)
+    {
+        // A new row that is deleted leaves the commit nothing to check, so only then it takes a read.
+        if (row.IsDeleted && (_recent.Find(row) ?? row) is { Former.IsAbsent: true } first)
+        {
+            if ((_captured?.Find(row) ?? _reader?.Find(row)) is { IsDeleted: false })
+                first.IsNew = false;
+            else if (first == row)
+                return;
+        }
+
+        _head.Rows += (row.IsDeleted ? default : row.Sum) - row.Former.SumAt(row);
+        PutInto(_recent, row, isNew: row is { IsDeleted: false, Former.IsAbsent: true });
+    }
+
     public void Remove(Row row) => Remove([Row.Key(row.Table, row.Name, row.Number)], row.Sum);
 
     /// <summary>Removes rows without reading them.</summary>
@@ -138,11 +168,23 @@ internal sealed class RowStore<THead> : IDisposable
     private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
     {
         KeepView(false);
-        (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
+        var head = (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
-            (_reader, _captured, HeadOnDisk) = (reader, null, changes.Head);
+        {
+            (_reader, _captured, HeadOnDisk) = (reader, null, head);
+            _head.Rows += head.Rows - changes.Head.Rows;
+        }
+
         KeepView(true);
+    }
+
+    /// <summary>If the layer has the former row, no commit will meet that, so the sum is corrected here.</summary>
+    private void PutInto(RowLayer layer, Row row, bool isNew)
+    {
+        var claimed = row.Former;
+        if (layer.Put(row, isNew) is { } old && claimed.IsKnown && FormerRow.Of(old) is var found && found != claimed)
+            _head.Rows += claimed.SumAt(row) - found.SumAt(row);
     }
 
     private void WithoutView(Action write)
@@ -164,7 +206,7 @@ internal sealed class RowStore<THead> : IDisposable
         {
             var both = _captured!.Copy();
             foreach (var later in _recent.All)
-                both.Put(later, later.IsNew);
+                PutInto(both, later, later.IsNew);
             (_recent, _captured) = (both, null);
         }
     }

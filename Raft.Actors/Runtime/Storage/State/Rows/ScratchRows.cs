@@ -41,16 +41,8 @@ internal sealed class ScratchRows<THead> : IDisposable
 
     public Machines.IMachineImage Capture() => _rows.Capture();
 
-    /// <summary>Adds, replaces or deletes a row, and returns the one that was there.</summary>
-    public Row? Put(Row row)
-    {
-        var old = View.Find(row);
-        if (!row.IsDeleted)
-            _rows.Rows.Put(row, old);
-        else if (old is not null)
-            _rows.Rows.Remove(old);
-        return old;
-    }
+    /// <inheritdoc cref="RowStore{THead}.Replace"/>
+    public Row? Put(Row row) => _rows.Rows.Replace(row);
 
     /// <summary>Frees the memory if there are enough changes.</summary>
     public void Spill()

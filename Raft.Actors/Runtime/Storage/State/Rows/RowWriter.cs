@@ -1,0 +1,81 @@
+namespace Raft.Actors.Storage.State;
+
+/// <summary>
+/// Writes rows in one transaction. For a row that knows its <see cref="Row.Former"/>, the statement that writes it also
+/// checks what it replaces, so that costs no further search.
+/// </summary>
+/// <param name="database">The connection that writes.</param>
+/// <param name="layout">The tables of its file.</param>
+/// <param name="openReader">Opens another connection, which sees the rows before the transaction.</param>
+internal sealed class RowWriter(Database database, RowLayout layout, Func<RowReader> openReader) : IDisposable
+{
+    private const int Kinds = (int)Change.DeleteKnown + 1, FormerChecksum = 5;
+
+    private readonly Statement?[] _statements = new Statement?[layout.Tables.Count * Kinds];
+    private readonly List<LargeValues> _large = [.. layout.Tables.Select(table => new LargeValues(database, table))];
+    private RowReader? _before;
+
+    private enum Change
+    {
+        Put,
+        Delete,
+        PutNew,
+        PutKnown,
+        DeleteKnown,
+    }
+
+    /// <summary>
+    /// What the sum of the rows needs because the file had other rows than the leader. With it, the sum is the same as
+    /// if this node had read them. So its hash differs from the leader's, and the comparison of the members decides
+    /// which is wrong. This node cannot tell, so it must not take the difference for damage of its own.
+    /// </summary>
+    public RowSum Correction { get; private set; }
+
+    public void Write(Row row)
+    {
+        var value = row.Table.HasLargeValues && _large[row.Table.Number].TryKeep(row) ? [] : row.Value.Span;
+        if (row.Former.IsKnown)
+        {
+            var change = row.IsDeleted ? Change.DeleteKnown : row.Former.IsAbsent ? Change.PutNew : Change.PutKnown;
+            Run(change, row, value);
+            if (database.ChangedRows == 1)
+                return;
+            Correction += row.Former.SumAt(row) - ((_before ??= openReader()).Find(row)?.Sum ?? default);
+        }
+
+        Run(row.IsDeleted ? Change.Delete : Change.Put, row, value);
+    }
+
+    public void Dispose()
+    {
+        foreach (var statement in _statements)
+            statement?.Dispose();
+        _large.ForEach(values => values.Dispose());
+        _before?.Dispose();
+    }
+
+    private static string SqlOf(Change change, RowTable table)
+    {
+        var values = $"INTO {table} VALUES (?1, ?2, ?3{(table.HasNames ? ", ?4" : "")})";
+        var known = $"WHERE {table.KeyCondition} AND checksum = ?{FormerChecksum}";
+        return change switch
+        {
+            Change.Put => $"INSERT OR REPLACE {values}",
+            Change.Delete => $"DELETE FROM {table} WHERE {table.KeyCondition}",
+            Change.PutNew => $"INSERT OR IGNORE {values}",
+            Change.PutKnown => $"UPDATE OR IGNORE {table} SET value = ?2, checksum = ?3 {known}",
+            _ => $"DELETE FROM {table} {known}",
+        };
+    }
+
+    private void Run(Change change, Row row, ReadOnlySpan<byte> value)
+    {
+        var write = _statements[(row.Table.Number * Kinds) + (int)change] ??=
+            database.Prepare(SqlOf(change, row.Table));
+        if (!row.IsDeleted)
+            write.Bind(2, value).Bind(3, row.Checksum);
+        if (change is Change.PutKnown or Change.DeleteKnown)
+            write.Bind(FormerChecksum, row.Former.Checksum);
+        RowReader.BindKey(write, row).Execute();
+    }
+}

@@ -1,0 +1,182 @@
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Specs.Pure.Tables.Rows;
+
+/// <summary>
+/// A result says what it replaces. The bench is the leader, and a second engine follows it. Both have their rows in a
+/// file, with keys from 1 to 50.
+/// </summary>
+public sealed class FormerRowSpecs : TableBench, IDisposable
+{
+    private readonly TempFolder _folder = TempFolder.InMemory();
+    private readonly TableEngine _follower = new OpenTables(release => release.Has<int, Item>()).Engine;
+    private readonly RaftTable<int, Item> _items;
+    private int _followed, _snapshots;
+
+    public FormerRowSpecs()
+    {
+        _items = Deploy<Item>();
+        Engine.Disk.Open(Path.Combine(_folder, "leader"));
+        _follower.Disk.Open(Path.Combine(_folder, "follower"));
+        Load(_items, 50, key => new(key, "old"));
+        Follow();
+        Snapshot(Engine);
+        Snapshot(_follower);
+    }
+
+    public enum Fault
+    {
+        OtherValue,
+        OtherLargeValue,
+        Missing,
+        Extra,
+    }
+
+    public void Dispose()
+    {
+        Engine.Disk.Dispose();
+        _follower.Disk.Dispose();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_the_old_format_makes_a_follower_read_the_rows_that_it_replaces(bool isNew)
+    {
+        HasFormerRows = isNew;
+        Do(() => _items.Set(7, new(70, "new")));
+        Do(() => _items.Set(70, new(7, "added")));
+        foreach (var file in Directory.GetFiles(Path.Combine(_folder, "follower"), "*.db"))
+        {
+            using var bytes = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            bytes.Write(new byte[bytes.Length]);
+        }
+
+        Assert.Equal(isNew, Record.Exception(Follow) is null);
+        Assert.Equal(isNew, Engine.StateHash == _follower.StateHash);
+    }
+
+    [Fact]
+    public void Both_formats_and_any_times_of_snapshots_give_the_same_rows_and_the_same_hash()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 300; round++)
+        {
+            HasFormerRows = random.Next(4) > 0;
+            var changes = Enumerable.Range(0, 3).Select(_ => (Key: random.Next(45, 55), Kind: random.Next(5))).ToList();
+            Do(() => changes.ForEach(one => Change(one.Key, one.Kind)));
+            Follow();
+            if (random.Next(8) == 0)
+            {
+                var some = (random.Next(2) == 0 ? Engine : _follower).Disk.CaptureChanges(++_snapshots)!;
+                Do(() => Change(50, random.Next(5)));
+                Follow();
+                (random.Next(2) == 0 ? some.Commit : (Action)some.Discard)();
+            }
+
+            Assert.Equal(Engine.StateHash, _follower.StateHash);
+        }
+
+        Assert.Equal(RowsOf(Engine), RowsOf(_follower));
+
+        void Change(int key, int kind)
+        {
+            if (kind < 2)
+                _items.Remove(key);
+            else
+                _items.Set(key, new(kind, new string('x', kind == 2 ? 3000 : kind)));
+        }
+    }
+
+    [Theory]
+    [InlineData(Fault.OtherValue, false)]
+    [InlineData(Fault.OtherValue, true)]
+    [InlineData(Fault.OtherLargeValue, false)]
+    [InlineData(Fault.Missing, false)]
+    [InlineData(Fault.Missing, true)]
+    [InlineData(Fault.Extra, false)]
+    [InlineData(Fault.Extra, true)]
+    public void A_follower_with_a_wrong_row_has_another_hash_once_its_snapshot_replaces_that(Fault fault, bool removes)
+    {
+        var key = Plant(_follower, fault);
+        Do(() => _items.Set(key, new(key, "new")));
+        if (removes)
+            Do(() => _items.Remove(key));
+        Follow();
+
+        Snapshot(Engine);
+        Snapshot(_follower);
+
+        Assert.NotEqual(Engine.StateHash, _follower.StateHash);
+        Assert.Equal(_follower.Disk.Rows.Head, _follower.Disk.Rows.HeadOnDisk);
+        Assert.Equal(RowsOf(Engine), Values(_follower.Disk.Rows.View.From(Row.Key(TableHead.Data))));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_leader_with_a_wrong_row_leaves_its_followers_sound(bool isOnTheirDisk)
+    {
+        if (!isOnTheirDisk)
+        {
+            Do(() => _items.Set(7, new(7, "recent")));
+            Snapshot(Engine);
+        }
+
+        Plant(Engine, Fault.OtherValue);
+        Do(() => _items.Set(7, new(7, "new")));
+        Follow();
+
+        Snapshot(Engine);
+        Snapshot(_follower);
+
+        Assert.NotEqual(Engine.StateHash, _follower.StateHash);
+        Assert.Equal(50, RowsOf(_follower).Count);
+        Assert.Throws<InvalidDataException>(() => RowsOf(Engine));
+    }
+
+    [Fact]
+    public void A_command_that_fits_the_size_limit_in_the_old_format_fits_in_the_new_one()
+    {
+        var result = TableResult.Read(
+            Append(() => Enumerable.Range(1, 50).ToList().ForEach(key => _items.Set(key, new(0, "new")))).Payload,
+            Index - 1);
+
+        Assert.InRange(result.Write(withFormerRows: true).Length, 0, result.Rows.Sum(TableResult.SizeOf));
+    }
+
+    private static List<string> Values(IEnumerable<Row> rows) =>
+        [.. rows.Select(row => Convert.ToHexString([.. row.Name.Span, .. row.Value.Span]))];
+
+    /// <summary>Throws if the sum of all rows is wrong.</summary>
+    private static List<string> RowsOf(TableEngine engine) =>
+        Values(engine.Disk.Rows.View.All().Where(row => row.Table == TableHead.Data));
+
+    private void Snapshot(TableEngine engine) => engine.Disk.CaptureChanges(++_snapshots)!.Commit();
+
+    private void Follow()
+    {
+        for (; _followed < Log.Count; _followed++)
+            _follower.Apply(new(Log[_followed].Index, 1, 0), Log[_followed].Payload);
+    }
+
+    /// <summary>Changes a row in the file with a valid checksum, and leaves the sum. Returns its key.</summary>
+    private int Plant(TableEngine engine, Fault fault)
+    {
+        var (store, key) = (engine.Disk.Rows, fault == Fault.Extra ? 51 : 7);
+        var (head, seventh) = (store.Head, store.View.From(Row.Key(TableHead.Data)).ElementAt(6));
+        var table = engine.Binding["items"];
+        var row = Row.Key(
+            TableHead.Data, new CompactWriter().Raw(table.Stored.Prefix).UsualKey(key, table.Key.Stored)!.Written);
+        var text = new string('w', fault == Fault.OtherLargeValue ? 3000 : 3);
+        var json = System.Text.Encoding.UTF8.GetBytes($$"""{"Group":7,"Text":"{{text}}"}""");
+        store.Replace(fault == Fault.Missing ? row : row.With((TableRow.Of(seventh) with { Json = json }).Write()));
+        store.Head = head;
+        Snapshot(engine);
+        return key;
+    }
+
+    private sealed record Item([RaftIndex] int Group, string Text);
+}

@@ -1,0 +1,50 @@
+using Raft.Actors.Consensus;
+using Raft.Actors.Driver;
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+using Raft.Specs.Pure.Core.Consensus.Reads;
+using Raft.Specs.Pure.Tables;
+using Raft.Specs.Pure.Tables.Rows;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs in what saves work: shared requests for reads, and former rows in results.</summary>
+internal static class ShortcutMutants
+{
+    private const string Reads = nameof(FollowerReadSpecs), Rows = nameof(FormerRowSpecs);
+    private const string Simulated = nameof(TableSimulationSpecs);
+
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        new("shortcuts: a read gets the index of an earlier request", nameof(FollowerReads),
+            "first.Number <= reply.Read", "first.Number <= _newest") { Spec = Reads },
+        new("shortcuts: an answer from before a restart confirms reads", nameof(FollowerReads),
+            "if (reply.Read > _asked.Number)", "if (reply.Read < 0)") { Spec = Reads },
+        new("shortcuts: a request replaces the round of any majority", nameof(Leader),
+            "voter == request.From || voter == Replica.Self ? 1 : 0", "1") { Spec = Reads },
+        new("shortcuts: a request from a new disk replaces a round", nameof(Leader),
+            "request.Incarnation != 0 && IsFromKnownDisk(request)", "request.Incarnation != 0") { Spec = Reads },
+        new("shortcuts: a new leader answers a request at once", nameof(Leader),
+            "IsEstablished && request.Incarnation != 0", "request.Incarnation != 0") { Spec = Reads },
+        new("shortcuts: a follower's read waits for the next heartbeat", nameof(Leader),
+            "_replication.SendCommitIndex(received.From, turn);", "") { Spec = Reads },
+        new("shortcuts: a snapshot does not check what it replaces", nameof(RowWriter),
+            "if (database.ChangedRows == 1)", "if (database.ChangedRows >= 0)") { Spec = Rows },
+        new("shortcuts: a wrong row leaves the hash in memory unchanged", nameof(RowStore<>),
+            "_head.Rows += head.Rows - changes.Head.Rows;", "") { Spec = Rows },
+        new("shortcuts: a wrong row in memory is not noticed", nameof(RowStore<>),
+            "found != claimed", "found == claimed") { Spec = Rows },
+        new("shortcuts: a deleted new row uncovers a wrong one", nameof(RowStore<>),
+            "first.IsNew = false;", "first.IsNew = true;") { Spec = Rows },
+        new("shortcuts: a result names a row of its own command as the former one", nameof(RowTransaction),
+            "Changes.Put(row)?.Former ?? present", "Changes.Put(row) is null ? present : present") { Spec = Rows },
+        new("shortcuts: a former row is read past the uncommitted ones", nameof(RowTransaction),
+            "FormerRow.Of(unapplied?.Find(row) ?? applied.Find(row))", "FormerRow.Of(applied.Find(row))")
+        { Spec = Simulated },
+        new("shortcuts: an index that is being built counts as complete", nameof(IndexEntries),
+            "build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default", "FormerRow.Of(EntryOf(gone.Bytes))")
+        { Spec = nameof(TableIndexSpecs) },
+        new("shortcuts: the new format does not wait for its level", nameof(BatchRehearsal),
+            "_ahead!.LibraryLevel >= FeatureLevel.FormerRows", "true") { Spec = Simulated },
+    ];
+}
