@@ -64,7 +64,8 @@ public sealed class StopSpecs : IAsyncLifetime
             () => _node.Group.Own, _node.System.DeadLetters, Actors.Node.Transport.Of(_node.System));
         detour.FollowRestart();
 
-        var answer = detour.Send(new ClientCall(1, new ClientCommand(new byte[1]), 0, true), mayLeave: true);
+        var answer = detour.Send(
+            new ClientCall(1, new ClientCommand(new byte[1]), 0, true), mayLeave: true, (_, _) => Assert.Fail("sent"));
 
         Assert.Equal(new CommandAnswer.NotCommitted(reason), answer);
     }
