@@ -90,7 +90,11 @@ internal sealed class ClientGateway(GatewaySetup setup) : UntypedActor, IWithTim
                 Route.AnsweredBy(Sender, answer.ReadsBatches);
                 Route.Calls.Receive(answer, Sender, now);
                 break;
-            case ReturnBatch batch: Route.Answer(batch, Sender, now); break;
+            case ReturnBatch batch:
+                Route.AnsweredBy(Sender, readsBatches: true);
+                foreach (var answer in batch.Returns)
+                    Route.Calls.Receive(answer, Sender, now);
+                break;
             case AnswerPart part: Route.Calls.Receive(part, Sender, now); break;
             case Cancel cancel: Route.Calls.Cancel(cancel.Submitted.Number); break;
             case BytesMoving: Route.Calls.Pace.LinkIsSlow(now); break;

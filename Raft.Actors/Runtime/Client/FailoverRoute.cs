@@ -133,8 +133,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
     /// <summary>Sends a request. Returns its refusal if no node can get it now.</summary>
     /// <param name="call">The request.</param>
     /// <param name="mayLeave">Whether another member may get it.</param>
-    /// <param name="toOwn">Sends it to the node of this process.</param>
-    public ClientAnswer? Send(ClientCall call, bool mayLeave, Action<IActorRef, ClientCall> toOwn)
+    public ClientAnswer? Send(ClientCall call, bool mayLeave)
     {
         if (mayLeave && Chosen is not null)
             return SendAway(call, Chosen.Node);
@@ -145,7 +144,7 @@ internal sealed class FailoverRoute(Func<OwnNode?> latest, IActorRef gateway, Tr
             return Requests.Refusal(call, Own!.Location is { IsElsewhere: true }
                 ? "the shard is on other hosts, and none of them serves now"
                 : "this node has started again, and has not joined its group yet");
-        toOwn(Own!.Actor, call);
+        Own!.Actor.Tell(call, gateway);
         return null;
     }
 

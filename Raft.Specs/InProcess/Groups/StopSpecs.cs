@@ -64,8 +64,7 @@ public sealed class StopSpecs : IAsyncLifetime
             () => _node.Group.Own, _node.System.DeadLetters, Actors.Node.Transport.Of(_node.System));
         detour.FollowRestart();
 
-        var answer = detour.Send(
-            new ClientCall(1, new ClientCommand(new byte[1]), 0, true), mayLeave: true, (_, _) => Assert.Fail("sent"));
+        var answer = detour.Send(new ClientCall(1, new ClientCommand(new byte[1]), 0, true), mayLeave: true);
 
         Assert.Equal(new CommandAnswer.NotCommitted(reason), answer);
     }

@@ -18,9 +18,9 @@ namespace Raft.Specs.Tools.Measure;
 internal sealed class EmbeddedWrites(string[] others, int rounds)
 {
     public static readonly string[] Others = ["dotnext", "kommander", Release.Last.Version];
-    public static readonly string[] Parts = [Typed, Raw, Sharded, Remote];
+    public static readonly string[] Parts = [Typed, Raw, Sharded];
 
-    private const string Own = "raft", Typed = "typed", Raw = "raw", Sharded = "shards", Remote = "remote";
+    private const string Own = "raft", Typed = "typed", Raw = "raw", Sharded = "shards";
     private const int Seconds = 2, MostWarmUps = 15, Shards = 32;
 
     // What the actor system of AddRaftGroup has.
@@ -46,8 +46,6 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
             await Measure(1, Callers.Raw, others, [256, 64, 1]);
         if (part is null or Sharded)
             await Measure(Shards, Callers.Typed, [.. others.Except(["dotnext"])], [1024, 64]);
-        if (part is null or Remote)
-            await Measure(1, Callers.Typed, [.. others.Where(IsOurs)], [256, 64, 1], isRemote: true);
         return 0;
     }
 
@@ -102,16 +100,16 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         }
     }
 
-    private async Task Measure(int groups, string load, string[] rivals, int[] crowds, bool isRemote = false)
+    private async Task Measure(int groups, string load, string[] rivals, int[] crowds)
     {
-        await using var ours = Start(Own, groups, load, isRemote);
+        await using var ours = Start(Own, groups, load);
         var own = new Entrant(Own, load, ours);
         await WarmUp(own, [crowds[0], crowds[^1]]);
         if (rivals.Length == 0)
             await Show([own]);
         foreach (var rival in rivals)
         {
-            await using var theirs = Start(rival, groups, load, isRemote);
+            await using var theirs = Start(rival, groups, load);
             var other = new Entrant(rival, load, theirs);
             await WarmUp(other, [crowds[0], crowds[^1]]);
             // The raw load shows what the commands cost another library.
@@ -123,8 +121,8 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         async Task Show(Entrant[] entrants)
         {
             foreach (var callers in crowds)
-                await Compare(groups > 1 ? $", {groups} shards" : isRemote ? ", remote" : "", entrants, callers);
-            if (groups > 1 || isRemote || load == Callers.Raw)
+                await Compare(groups > 1 ? $", {groups} shards" : "", entrants, callers);
+            if (groups > 1 || load == Callers.Raw)
                 return;
             using var quiet = new CancellationTokenSource();
             for (var core = 0; core < Environment.ProcessorCount; core++)
@@ -134,11 +132,9 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         }
     }
 
-    private GroupProcesses Start(string library, int groups, string load, bool isRemote) => IsOurs(library)
+    private GroupProcesses Start(string library, int groups, string load) => IsOurs(library)
         ? new(
-            groups,
-            $"{Hosted}{HostedSystem.Ticks}\ntyped = {(load == Callers.Typed ? "on" : "off")}\n"
-                + $"remote-client = {(isRemote ? "on" : "off")}",
+            groups, $"{Hosted}{HostedSystem.Ticks}\ntyped = {(load == Callers.Typed ? "on" : "off")}",
             _programs[library])
         : new(_programs[library], library, groups);
 

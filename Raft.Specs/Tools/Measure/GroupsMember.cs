@@ -32,9 +32,7 @@ internal sealed class GroupsMember : ICalledNode
         var groups = RaftGroups.For(system).StartShards(
             "group", config.GetInt("groups"), settings, () => isTyped ? new Texts() : new KeyValueMachine());
         _stores = [.. groups.Select(group => new KeyValueStore(group.Client))];
-        _texts = config.GetBoolean("remote-client")
-            ? [Connect(system, config).For<Texts>(Patience)]
-            : [.. groups.Select(group => group.Client.For<Texts>(Patience))];
+        _texts = [.. groups.Select(group => group.Client.For<Texts>(Patience))];
     }
 
     public int Groups => _stores.Length;
@@ -59,12 +57,6 @@ internal sealed class GroupsMember : ICalledNode
 
     public async Task<bool> Send(int group, string key, string value) =>
         (await _texts[group].TrySend(new Put(key, value))).IsCommitted;
-
-    /// <summary>A client in another actor system, whose calls reach this node through Akka.Remote.</summary>
-    private static RaftClient Connect(ActorSystem node, Config config) => RaftClient.Connect(
-        ActorSystem.Create(
-            "callers", ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = 0").WithFallback(config)),
-        "group-1", ((ExtendedActorSystem)node).Provider.DefaultAddress);
 
     [RaftType("put")]
     private sealed record Put(string Key, string Value) : IRaftCommand<long>;

@@ -10,6 +10,9 @@ internal class ListedRoute(
     IReadOnlyList<IActorRef> nodes, GatewaySetup setup, IActorContext actor, ITimerScheduler timers)
     : GatewayRoute(nodes.Count, setup, actor, timers)
 {
+    private readonly SharedMessages<IActorRef, ClientCall> _sent =
+        new((node, calls) => HostWindows.Of(actor.System).Send(null, node, CallBatch.Of(calls), actor.Self));
+
     private readonly HashSet<Address> _readsBatches = [];       // the nodes that have shown that they can
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the list
 
@@ -26,8 +29,9 @@ internal class ListedRoute(
     {
         switch (message)
         {
+            case SendShared: _sent.Send(); return true;
             case DisassociatedEvent gone: ConnectionLost(gone.RemoteAddress, now); return true;
-            default: return base.Receive(message, now);
+            default: return false;
         }
     }
 
@@ -37,10 +41,17 @@ internal class ListedRoute(
     {
         if (to.IsRemote() && Transport.RefusalOf(call, Actor.Self, to) is { } tooLarge)
             Actor.Self.Tell(new ClientReturn(call.Call, tooLarge), Actor.Self);
-        else if (to.IsRemote() && !_readsBatches.Contains(to.Path.Address))
+        else if (!to.IsRemote())
+            to.Tell(call, Actor.Self);
+        else if (!_readsBatches.Contains(to.Path.Address))
             HostWindows.Of(Actor.System).Send(null, to, call, Actor.Self);
         else
-            Share(to, call);
+        {
+            // More requests may wait in the mailbox, before this message.
+            if (_sent.IsEmpty)
+                Actor.Self.Tell(SendShared.Instance);
+            _sent.Add(to, call, call.PayloadBytes());
+        }
     }
 
     private void ConnectionLost(Address address, TimeSpan now)

@@ -12,7 +12,6 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     : GatewayRoute(1, setup, actor, timers)
 {
     private readonly FailoverRoute _failover = new(own, actor.Self, Transport.Of(actor.System));
-    private Action<IActorRef, ClientCall>? _share;
     private NodeId? _reported;
     private bool _isLookDue;
     private bool _mayLeave;                     // whether an open request may go to another member
@@ -47,7 +46,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
                 Calls.NodeChanged(now);
                 break;
             case Terminated ended when ended.ActorRef.Equals(_failover.Own?.Actor): EndCallsOf(_failover.Own); break;
-            default: return message is Terminated or DisassociatedEvent || base.Receive(message, now);
+            default: return message is Terminated or DisassociatedEvent;
         }
 
         return true;
@@ -56,8 +55,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     public override void Send(int node, ClientCall call)
     {
         // A request for which there is no refusal to try again after waits for a node, as if it were lost.
-        if (_failover.Send(call, MayLeave(Calls[call.Call]), _share ??= Share) is not { } refusal
-            || refusal is NoAnswer)
+        if (_failover.Send(call, MayLeave(Calls[call.Call])) is not { } refusal || refusal is NoAnswer)
             return;
         Calls.NodeIsOut(Calls[call.Call], refusal);
         Actor.Self.Tell(new ClientReturn(call.Call, refusal), Actor.Self);
