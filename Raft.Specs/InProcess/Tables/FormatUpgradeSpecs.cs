@@ -1,4 +1,3 @@
-using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
