@@ -151,7 +151,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Restarts the node with the present version, if it has the previous one.</summary>
     public void Upgrade()
     {
-        if (!IsOld)
+        if (!IsOld && cluster.SettingsOf(id).LibraryLevel == FeatureLevel.KnownLibrary)
             return;
         Crash();
         Crashes = Math.Max(Crashes, 2);
