@@ -63,7 +63,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
     };
 
-    public ulong StateHash => Disk.Rows.Head.Rows.Hash;
+    public ulong StateHash => Disk.Rows.Head.StateHash;
 
     public bool WritesResults => true;
 
@@ -104,6 +104,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     /// <summary>The time in which this node has computed its last chore.</summary>
     public TimeSpan ChoreTime { get; private set; }
+
+    /// <summary>The position of the last entry that has asked all members for a <see cref="RowAudit"/>.</summary>
+    public long AuditOrderedAt { get; private set; }
 
     /// <summary>The name of this node, for refusals.</summary>
     public NodeId Node { private get; set; }
@@ -202,6 +205,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         }
 
         _unapplied.Applied(context);
+        if (RowAudit.IsOrderedBy(result))
+            AuditOrderedAt = context.Index;
         _blocked.Applied(result.Cause, _applied, context.ClockMs);
         return result.Failure is { } failure ? throw failure : result.Reply;
     }

@@ -27,6 +27,8 @@ internal record struct JournalHead(
             reader.ReadInt32(), reader.ReadInt64(), reader.ReadBoolean())
         : throw new InvalidDataException("The state is not that of a journal, or is from a later version.");
 
+    public readonly JournalHead CorrectedBy(RowSum correction) => this with { Rows = Rows + correction };
+
     public readonly void WriteTo(BinaryWriter writer)
     {
         writer.Write(Format);

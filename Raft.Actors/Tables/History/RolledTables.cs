@@ -70,7 +70,7 @@ internal sealed class RolledTables : IDisposable
 
             // A node whose rows had diverged has given a wrong hash, so a later one that agrees clears the log.
             if (section.Last == Index && section.StateHash is { } hash)
-                differs = hash == Head.Rows.Hash ? null : differs ?? section;
+                differs = hash == Head.StateHash ? null : differs ?? section;
         }
 
         if (differs is not null)

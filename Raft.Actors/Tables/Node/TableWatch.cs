@@ -25,6 +25,7 @@ internal sealed class TableWatch(
 
     private readonly MemberReleases _releases = new(node, tables);
     private readonly MigrationRoom _room = new(node, tables, images);
+    private readonly RowAudit _audit = new(node, thread, tables, submit);
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
     private (TimeSpan At, long Index) _choreBegan;
     private string? _warned;
@@ -134,6 +135,7 @@ internal sealed class TableWatch(
         // A leader that cannot declare its release runs no command, so it must give way like an incompatible one.
         var isBlocked = AwaitsLibrary;
         Report = HasCatalog && tables.Fit != TableFit.Incompatible && !isBlocked ? tables.StepsHash : 0;
+        _audit.TurnEnded();
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
         if (Handover.TurnEnded() is { } transfer)

@@ -5,7 +5,8 @@ namespace Raft.Actors.Machines;
 /// <summary>The state of a <see cref="RaftTableMachine"/> without its rows, and the layout of those.</summary>
 /// <param name="Rows">The size and the hash of all rows.</param>
 /// <param name="Position">The position of the last result.</param>
-internal record struct TableHead(RowSum Rows, long Position) : IRowHead<TableHead>
+/// <param name="Drift">The difference between <see cref="StateHash"/> and that hash. 0 until a wrong row.</param>
+internal record struct TableHead(RowSum Rows, long Position, ulong Drift) : IRowHead<TableHead>
 {
     /// <summary>See <see cref="MetaKind"/>. An image begins with these, so its reader has the catalog first.</summary>
     public static readonly RowTable Meta = new(0, "Meta", HasNames: true, HasLargeValues: true);
@@ -19,24 +20,38 @@ internal record struct TableHead(RowSum Rows, long Position) : IRowHead<TableHea
     /// <summary>See <see cref="Machines.Receipts"/>.</summary>
     public static readonly RowTable Receipts = new(3, "Receipts", HasNames: true, HasLargeValues: true);
 
-    private const int Format = 'T' | ('B' << 8) | ('L' << 16) | (1 << 24);
+    private const int Format = 'T' | ('B' << 8) | ('L' << 16) | (1 << 24), FormatWithDrift = Format + (1 << 24);
 
     public static RowLayout Layout { get; } = new("tables", "tables-", [Meta, Data, Entries, Receipts], 256 << 20);
 
-    public static TableHead Read(BinaryReader reader) => reader.ReadInt32() == Format
-        ? new(new RowSum(reader.ReadInt64(), reader.ReadUInt64()), reader.ReadInt64())
-        : throw OtherMachine();
+    /// <summary>
+    /// The hash that members compare. It believes what results say about the rows that they replace. Each node checks
+    /// that at a time of its own, so a correction must not change this hash: sound nodes would outvote each other.
+    /// </summary>
+    public readonly ulong StateHash => Rows.Hash + Drift;
+
+    public static TableHead Read(BinaryReader reader) => reader.ReadInt32() switch
+    {
+        Format => new(new(reader.ReadInt64(), reader.ReadUInt64()), reader.ReadInt64(), 0),
+        FormatWithDrift => new(new(reader.ReadInt64(), reader.ReadUInt64()), reader.ReadInt64(), reader.ReadUInt64()),
+        _ => throw OtherMachine(),
+    };
 
     public static InvalidDataException OtherMachine() => MissingClassException.Of(
         "no RaftTableMachine of this version has written it. The data is not damaged: start the previous release. To "
         + "move a group to tables, copy its data into a new one");
 
+    public readonly TableHead CorrectedBy(RowSum correction) =>
+        new(Rows + correction, Position, Drift - correction.Hash);
+
     public readonly void WriteTo(BinaryWriter writer)
     {
-        writer.Write(Format);
+        writer.Write(Drift == 0 ? Format : FormatWithDrift);
         writer.Write(Rows.Bytes);
         writer.Write(Rows.Hash);
         writer.Write(Position);
+        if (Drift != 0)
+            writer.Write(Drift);
     }
 }
 

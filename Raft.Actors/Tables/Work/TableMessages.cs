@@ -23,6 +23,9 @@ internal enum TableRequestKind : byte
 
     /// <summary>Raises the log to the newest format, which version 0.7.0 cannot read.</summary>
     UpgradeFormat = 6,
+
+    /// <summary>Has all members run a <see cref="RowAudit"/>.</summary>
+    Audit = 7,
 }
 
 /// <summary>The frames of those commands.</summary>

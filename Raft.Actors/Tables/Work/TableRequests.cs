@@ -49,6 +49,8 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             case (TableRequestKind.UpgradeFormat, _):
                 Leader?.NeedsLevel(FeatureLevel.FormerRows);
                 return "the format is upgraded";
+            case (TableRequestKind.Audit, _):
+                return RowAudit.Name;
             default:
                 throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka does not know this request");
         }

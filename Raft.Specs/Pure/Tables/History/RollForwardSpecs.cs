@@ -1,5 +1,6 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Specs.Pure.Tables.History;
 
@@ -140,6 +141,22 @@ public sealed class RollForwardSpecs : HistoryBench
     }
 
     [Fact]
+    public void A_leader_with_a_wrong_row_does_not_spoil_the_log_of_a_node_that_has_believed_it()
+    {
+        Write(111, 112);
+        var (rows, sound) = (Engine.Disk.Rows, Engine.Disk.Rows.Head);
+        rows.Replace(rows.View.From(Row.Key(TableHead.Data)).Last().With(new byte[] { 1, 1, 48, 1, 55 }));
+        rows.Head = sound;
+        DoAt(113, () => _items.Set((int)_start + 2, 2));
+        Copy(120);
+
+        using var tables = Folder.RollTo(Stored, RestorePoint.Latest);
+
+        Assert.Equal(Engine.StateHash, tables.Head.StateHash);
+        Assert.NotEqual(0UL, tables.Head.Drift);
+    }
+
+    [Fact]
     public void Verifying_proves_that_each_backup_leads_to_the_next()
     {
         Write(111);
@@ -149,7 +166,7 @@ public sealed class RollForwardSpecs : HistoryBench
 
         Write(121);
         Copy(130);
-        Engine.Disk.Rows.Put(Actors.Storage.State.Row.Key(TableHead.Receipts, new byte[1]).With(default));
+        Engine.Disk.Rows.Put(Row.Key(TableHead.Receipts, new byte[1]).With(default));
         var next = BackUp(131);
 
         Assert.Contains($"than {next} has", Refusal(() => HistoryCheck.Run(Stored.Shards[0], Folder.Files)));

@@ -26,11 +26,15 @@ internal abstract class WatchedTables(
     /// <summary>The position of the last result that the tables have.</summary>
     protected long Position { get; private set; }
 
+    /// <summary>Whether no node has a wrong row on purpose.</summary>
+    protected virtual bool HasSoundRows => true;
+
     protected override IRehearsal Wrap(IRehearsal own) => new Writer(this, base.Wrap(own));
 
     protected override ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        FormerRowCheck.Before(Engine, command);
+        if (HasSoundRows)
+            FormerRowCheck.Before(Engine, command);
         try
         {
             return Machine.Apply(context, command);
@@ -65,8 +69,8 @@ internal abstract class WatchedTables(
     // SimulatedTables checks the images.
     protected override Action<string, byte[]> ExpectImage() => (_, _) => { };
 
-    private void Submit(ClientCall call, ICaller caller) =>
-        Node.Ask(call with { Request = frame(((ClientCommand)call.Request).Command) }, caller.Answer);
+    private void Submit(ClientCall call, ICaller caller) => Node.Ask(
+        call.Request is ClientCommand own ? call with { Request = frame(own.Command) } : call, caller.Answer);
 
     private sealed class Writer(WatchedTables owner, IRehearsal inner) : IResultWriter
     {

@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Storage.State;
+using static Raft.Specs.Pure.Tables.Rows.WrongRow;
 
 namespace Raft.Specs.Pure.Tables.Rows;
 
@@ -10,7 +11,7 @@ namespace Raft.Specs.Pure.Tables.Rows;
 public sealed class FormerRowSpecs : TableBench, IDisposable
 {
     private readonly TempFolder _folder = TempFolder.InMemory();
-    private readonly TableEngine _follower = new OpenTables(release => release.Has<int, Item>()).Engine;
+    private readonly TableEngine _follower = NewFollower();
     private readonly RaftTable<int, Item> _items;
     private int _followed, _snapshots;
 
@@ -23,14 +24,6 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
         Follow();
         Snapshot(Engine);
         Snapshot(_follower);
-    }
-
-    public enum Fault
-    {
-        OtherValue,
-        OtherLargeValue,
-        Missing,
-        Extra,
     }
 
     public void Dispose()
@@ -91,16 +84,17 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
     }
 
     [Theory]
-    [InlineData(Fault.OtherValue, false)]
-    [InlineData(Fault.OtherValue, true)]
-    [InlineData(Fault.OtherLargeValue, false)]
-    [InlineData(Fault.Missing, false)]
-    [InlineData(Fault.Missing, true)]
-    [InlineData(Fault.Extra, false)]
-    [InlineData(Fault.Extra, true)]
-    public void A_follower_with_a_wrong_row_has_another_hash_once_its_snapshot_replaces_that(Fault fault, bool removes)
+    [InlineData(7, RowFault.OtherValue, false)]
+    [InlineData(7, RowFault.OtherValue, true)]
+    [InlineData(7, RowFault.OtherLargeValue, false)]
+    [InlineData(7, RowFault.Missing, false)]
+    [InlineData(7, RowFault.Missing, true)]
+    [InlineData(51, RowFault.OtherValue, false)]
+    [InlineData(51, RowFault.OtherValue, true)]
+    public void A_follower_notices_a_wrong_row_when_its_snapshot_replaces_that(
+        int key, RowFault fault, bool removes)
     {
-        var key = Plant(_follower, fault);
+        Plant(_follower, key, fault);
         Do(() => _items.Set(key, new(key, "new")));
         if (removes)
             Do(() => _items.Remove(key));
@@ -109,7 +103,8 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
         Snapshot(Engine);
         Snapshot(_follower);
 
-        Assert.NotEqual(Engine.StateHash, _follower.StateHash);
+        Assert.NotEqual(0UL, _follower.Disk.Rows.HeadOnDisk.Drift);
+        Assert.Throws<InvalidDataException>(() => RowsOf(_follower));
         Assert.Equal(_follower.Disk.Rows.Head, _follower.Disk.Rows.HeadOnDisk);
         Assert.Equal(RowsOf(Engine), Values(_follower.Disk.Rows.View.From(Row.Key(TableHead.Data))));
     }
@@ -125,16 +120,33 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
             Snapshot(Engine);
         }
 
-        Plant(Engine, Fault.OtherValue);
+        Plant(Engine, 7, RowFault.OtherValue);
         Do(() => _items.Set(7, new(7, "new")));
         Follow();
 
         Snapshot(Engine);
         Snapshot(_follower);
 
-        Assert.NotEqual(Engine.StateHash, _follower.StateHash);
+        Assert.Equal(Engine.StateHash, _follower.StateHash);
+        Assert.NotEqual(0UL, _follower.Disk.Rows.HeadOnDisk.Drift);
         Assert.Equal(50, RowsOf(_follower).Count);
         Assert.Throws<InvalidDataException>(() => RowsOf(Engine));
+    }
+
+    [Fact]
+    public void A_leader_with_a_row_too_many_leaves_a_follower_without_files_sound_and_its_image_keeps_the_hash()
+    {
+        var (follower, next) = (NewFollower(), NewFollower());
+        Plant(Engine, 51, RowFault.OtherValue);
+        Do(() => _items.Set(51, new(51, "new")));
+        Log.ForEach(entry => follower.Apply(new(entry.Index, 1, 0), entry.Payload));
+
+        using var image = new MemoryStream();
+        follower.Capture().WriteTo(image);
+        image.Position = 0;
+        next.Restore(image);
+
+        Assert.Equal((Engine.StateHash, 51), (next.StateHash, RowsOf(next).Count));
     }
 
     [Fact]
@@ -146,6 +158,8 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
 
         Assert.InRange(result.Write(withFormerRows: true).Length, 0, result.Rows.Sum(TableResult.SizeOf));
     }
+
+    private static TableEngine NewFollower() => new OpenTables(release => release.Has<int, Item>()).Engine;
 
     private static List<string> Values(IEnumerable<Row> rows) =>
         [.. rows.Select(row => Convert.ToHexString([.. row.Name.Span, .. row.Value.Span]))];
@@ -162,21 +176,10 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
             _follower.Apply(new(Log[_followed].Index, 1, 0), Log[_followed].Payload);
     }
 
-    /// <summary>Changes a row in the file with a valid checksum, and leaves the sum. Returns its key.</summary>
-    private int Plant(TableEngine engine, Fault fault)
+    /// <summary>The snapshot takes the row into the file.</summary>
+    private void Plant(TableEngine engine, int key, RowFault fault)
     {
-        var (store, key) = (engine.Disk.Rows, fault == Fault.Extra ? 51 : 7);
-        var (head, seventh) = (store.Head, store.View.From(Row.Key(TableHead.Data)).ElementAt(6));
-        var table = engine.Binding["items"];
-        var row = Row.Key(
-            TableHead.Data, new CompactWriter().Raw(table.Stored.Prefix).UsualKey(key, table.Key.Stored)!.Written);
-        var text = new string('w', fault == Fault.OtherLargeValue ? 3000 : 3);
-        var json = System.Text.Encoding.UTF8.GetBytes($$"""{"Group":7,"Text":"{{text}}"}""");
-        store.Replace(fault == Fault.Missing ? row : row.With((TableRow.Of(seventh) with { Json = json }).Write()));
-        store.Head = head;
+        WrongRow.Plant(engine, key, fault);
         Snapshot(engine);
-        return key;
     }
-
-    private sealed record Item([RaftIndex] int Group, string Text);
 }

@@ -4,6 +4,8 @@ using Raft.Actors.Machines;
 using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Core.Consensus.Reads;
 using Raft.Specs.Pure.Tables;
+using Raft.Specs.Pure.Tables.History;
+using Raft.Specs.Pure.Tables.Node;
 using Raft.Specs.Pure.Tables.Rows;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -30,8 +32,8 @@ internal static class ShortcutMutants
             "_replication.SendCommitIndex(received.From, turn);", "") { Spec = Reads },
         new("shortcuts: a snapshot does not check what it replaces", nameof(RowWriter),
             "if (database.ChangedRows == 1)", "if (database.ChangedRows >= 0)") { Spec = Rows },
-        new("shortcuts: a wrong row leaves the hash in memory unchanged", nameof(RowStore<>),
-            "_head.Rows += head.Rows - changes.Head.Rows;", "") { Spec = Rows },
+        new("shortcuts: a wrong row leaves the sum in memory unchanged", nameof(RowStore<>),
+            "_head = _head.CorrectedBy(head.Rows - changes.Head.Rows);", "") { Spec = Rows },
         new("shortcuts: a wrong row in memory is not noticed", nameof(RowStore<>),
             "found != claimed", "found == claimed") { Spec = Rows },
         new("shortcuts: a deleted new row uncovers a wrong one", nameof(RowStore<>),
@@ -44,6 +46,16 @@ internal static class ShortcutMutants
         new("shortcuts: an index that is being built counts as complete", nameof(IndexEntries),
             "build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default", "FormerRow.Of(EntryOf(gone.Bytes))")
         { Spec = nameof(TableIndexSpecs) },
+        new("shortcuts: a correction changes the compared hash", nameof(TableHead),
+            "Drift - correction.Hash", "Drift - (correction.Hash & 1)") { Spec = Rows },
+        new("shortcuts: a node with a wrong row does not repair itself", nameof(RowAudit),
+            "failure is null || store", "failure is not null || store") { Spec = nameof(WrongRowSpecs) },
+        new("shortcuts: a leader is not told of its wrong row", nameof(TableEngine),
+            "AuditOrderedAt = context.Index;", "AuditOrderedAt = 0;") { Spec = nameof(WrongRowSpecs) },
+        new("shortcuts: an audit misses the rows in memory", nameof(RowAudit),
+            "Position < _orderedAt", "Position < 0") { Spec = nameof(WrongRowSpecs) },
+        new("shortcuts: a leader's wrong row spoils a log backup", nameof(RolledTables),
+            "hash == Head.StateHash", "hash == Head.Rows.Hash") { Spec = nameof(RollForwardSpecs) },
         new("shortcuts: the new format does not wait for its level", nameof(BatchRehearsal),
             "_ahead!.LibraryLevel >= FeatureLevel.FormerRows", "true") { Spec = Simulated },
     ];

@@ -52,11 +52,9 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
         file.Commit(since, position, () => _correction = Write(rows), writer =>
         {
             writer.Write7BitEncodedInt64(position);
-            Corrected().WriteTo(writer);
+            head.CorrectedBy(_correction).WriteTo(writer);
         });
-        return Corrected();
-
-        THead Corrected() => head with { Rows = head.Rows + _correction };
+        return head.CorrectedBy(_correction);
     }
 
     public void Shrink() => file.Shrink();

@@ -33,4 +33,7 @@ internal interface IRowHead<TSelf>
     static abstract TSelf Read(BinaryReader reader);
 
     void WriteTo(BinaryWriter writer);
+
+    /// <summary>This head after a <see cref="RowWriter.Correction"/>.</summary>
+    TSelf CorrectedBy(RowSum correction);
 }

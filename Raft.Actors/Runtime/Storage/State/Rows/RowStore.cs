@@ -59,6 +59,13 @@ internal sealed class RowStore<THead> : IDisposable
     public Row? Replace(Row row)
     {
         var old = View.Find(row);
+        if (row.Former.IsKnown && row.Former != FormerRow.Of(old))
+        {
+            // The lines below count the row that was there. The head must end as if a commit had found that out.
+            var correction = row.Former.SumAt(row) - (old?.Sum ?? default);
+            _head = _head.CorrectedBy(correction) with { Rows = _head.Rows };
+        }
+
         row.Former = default;
         if (!row.IsDeleted)
             Put(row, old);
@@ -72,10 +79,16 @@ internal sealed class RowStore<THead> : IDisposable
     /// </summary>
     public void PutUnread(Row row)
     {
+        if (_reader is null)
+        {
+            Replace(row);                       // all rows are in memory, and there may never be a commit
+            return;
+        }
+
         // A new row that is deleted leaves the commit nothing to check, so only then it takes a read.
         if (row.IsDeleted && (_recent.Find(row) ?? row) is { Former.IsAbsent: true } first)
         {
-            if ((_captured?.Find(row) ?? _reader?.Find(row)) is { IsDeleted: false })
+            if ((_captured?.Find(row) ?? _reader.Find(row)) is { IsDeleted: false })
                 first.IsNew = false;
             else if (first == row)
                 return;
@@ -173,7 +186,7 @@ internal sealed class RowStore<THead> : IDisposable
         lock (Gate)
         {
             (_reader, _captured, HeadOnDisk) = (reader, null, head);
-            _head.Rows += head.Rows - changes.Head.Rows;
+            _head = _head.CorrectedBy(head.Rows - changes.Head.Rows);
         }
 
         KeepView(true);
@@ -184,7 +197,7 @@ internal sealed class RowStore<THead> : IDisposable
     {
         var claimed = row.Former;
         if (layer.Put(row, isNew) is { } old && claimed.IsKnown && FormerRow.Of(old) is var found && found != claimed)
-            _head.Rows += claimed.SumAt(row) - found.SumAt(row);
+            _head = _head.CorrectedBy(claimed.SumAt(row) - found.SumAt(row));
     }
 
     private void WithoutView(Action write)

@@ -26,8 +26,7 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
 
     /// <summary>
     /// What the sum of the rows needs because the file had other rows than the leader. With it, the sum is the same as
-    /// if this node had read them. So its hash differs from the leader's, and the comparison of the members decides
-    /// which is wrong. This node cannot tell, so it must not take the difference for damage of its own.
+    /// if this node had read them. So it fits the rows if the leader was wrong, and does not if this node was.
     /// </summary>
     public RowSum Correction { get; private set; }
 
