@@ -63,7 +63,7 @@ public sealed record StatusBody(
     /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
     public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
 
-    /// <summary>Advice about a setting that is not safe for production, or a step that is left. Usually absent.</summary>
+    /// <summary>Advice about an unsafe setting, or about a step that is left. Usually absent.</summary>
     public string? Hint { get; init; }
 
     /// <summary>The body for a node's status.</summary>
@@ -71,7 +71,9 @@ public sealed record StatusBody(
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
     /// <param name="level">The highest feature level of the node's state machine, if it is known.</param>
     /// <param name="group">The name of an embedded group; null for the store.</param>
-    internal static StatusBody From(NodeStatus status, string? autopilot, int? level, string? group = null) => new(
+    /// <param name="set">The name of its set of shards, or null.</param>
+    internal static StatusBody From(
+        NodeStatus status, string? autopilot, int? level, string? group = null, string? set = null) => new(
         status.Node.Value,
         status.Role switch
         {
@@ -93,23 +95,23 @@ public sealed record StatusBody(
             })],
         status.Alarm(),
         autopilot)
-    {
-        Diverged = status.Divergence is { StopsServing: true } ? true : null,
-        Problem = status.Problem(group),
-        Hint = Hints(status.Founding?.Hint(), AspNetCore.TablesApi.FormatHint(status.Configuration, group)),
-        History = status.History,
-        OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
-        Version = OwnVersion,
-        FeatureLevel = level,
-        ClusterFeatureLevel = status.Configuration.Level,
-        SizeBytes = status.StateBytes,
-        QuotaBytes = status.MaxStateBytes,
-        Alarms = AlarmBody.Of(status),
-    };
+        {
+            Diverged = status.Divergence is { StopsServing: true } ? true : null,
+            Problem = status.Problem(group),
+            Hint = Hints(status.Founding?.Hint(), AspNetCore.TablesApi.FormatHint(status.Configuration, set ?? group)),
+            History = status.History,
+            OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
+            Version = OwnVersion,
+            FeatureLevel = level,
+            ClusterFeatureLevel = status.Configuration.Level,
+            SizeBytes = status.StateBytes,
+            QuotaBytes = status.MaxStateBytes,
+            Alarms = AlarmBody.Of(status),
+        };
 
-    /// <summary>The value of <see cref="Hint"/> for several, of which some are null.</summary>
+    /// <summary>The value of <see cref="Hint"/> for several, of which some are null: a line for each.</summary>
     internal static string? Hints(params string?[] hints) =>
-        string.Join(' ', hints.OfType<string>()) is [_, ..] all ? all : null;
+        string.Join('\n', hints.OfType<string>()) is [_, ..] all ? all : null;
 
     // After the + comes the commit.
     internal static string OwnVersion { get; } = typeof(StatusBody).Assembly

@@ -15,9 +15,9 @@ internal static class TablesApi
     /// <param name="group">Its name, or that of its set.</param>
     public static string? FormatHint(ClusterConfiguration members, string? group) =>
         members is { Level: >= FeatureLevel.Tables, LibraryLevel: < FeatureLevel.FormerRows }
-            ? "The tables keep the format of RaftAkka 0.7.0, so you can still go back to that version. The new format "
-                + "is faster, and ends that for good. When all hosts have 0.8.0 and you are sure to stay, run raft "
-                + $"tables --group {group} --upgrade-format."
+            ? "There are tables that still have the format of RaftAkka 0.7.0. The new one is faster, but a group or a "
+                + "shard that has it cannot go back to that version. When all hosts have 0.8.0 and you are sure to "
+                + $"stay, run raft tables --group {group} --upgrade-format."
             : null;
 
     public static async Task List(GroupSite site, HttpContext context)

@@ -25,8 +25,8 @@ internal sealed class ActivateVerb : ClientVerb
     public ActivateVerb()
         : base(
             "activate",
-            "Convert the state of an application's RaftMachine, and let its new class take over. You cannot roll back "
-                + "afterwards.",
+            "Begin the migrations and drops of an application's tables, or let the new class of its RaftMachine take "
+                + "over. You cannot roll back afterwards.",
             "raft activate 3 --nodes shop:8101/raft --group billing --dry-run",
             "raft activate 3 --nodes shop:8101/raft --group billing")
     {

@@ -100,7 +100,7 @@ internal sealed class StatusVerb : ClientVerb
 
     private static void WriteHints(ParseResult line, IEnumerable<string?> hints)
     {
-        foreach (var hint in hints.OfType<string>().Distinct())
+        foreach (var hint in hints.OfType<string>().SelectMany(lines => lines.Split('\n')).Distinct())
             WriteError(line, $"hint: {hint}");
     }
 

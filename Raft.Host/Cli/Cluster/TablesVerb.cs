@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Raft.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
@@ -9,6 +10,8 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft tables</c>: the tables of a state machine, with their indexes and background work.</summary>
 internal sealed class TablesVerb : ClientVerb
 {
+    private const string TooOld = "a host seems to have an earlier version than 0.8.0: upgrade all nodes first";
+
     private readonly Option<string> _drop = new("--drop-index")
     {
         Description = "Drop an index that the running release does not declare",
@@ -29,7 +32,8 @@ internal sealed class TablesVerb : ClientVerb
     public TablesVerb()
         : base(
             "tables",
-            "List the tables of an application's RaftTableMachine, and the progress of their indexes and fills.",
+            "List the tables of an application's RaftTableMachine, and the progress of their indexes, migrations and "
+                + "fills.",
             "raft tables --nodes https://shop/raft --group orders",
             "raft tables --nodes https://shop/raft --group orders --drop-index orders:Due")
     {
@@ -66,7 +70,7 @@ internal sealed class TablesVerb : ClientVerb
             output.WriteLine($"{index} is {(drop is null ? "being built" : "dropped")}"));
     }
 
-    /// <summary>A shard that has the format already ignores the request, so an interrupted run can be repeated.</summary>
+    /// <summary>A shard with the new format ignores the request, so an interrupted run can be repeated.</summary>
     private async Task<int> UpgradeFormat(ParseResult line, CancellationToken cancel)
     {
         var answer = Set is null ? await Upgrade(MachineGroup(line)) : await UpgradeShards(Set);
@@ -75,7 +79,12 @@ internal sealed class TablesVerb : ClientVerb
         async Task<HttpAnswer> Upgrade(ClusterClient group)
         {
             using (group)
-                return await group.Write(HttpMethod.Post, TablesApi.FormatRoute, null, null, cancel);
+            {
+                var done = await group.Write(HttpMethod.Post, TablesApi.FormatRoute, null, null, cancel);
+                return done is { IsForeign: true, Status: HttpStatusCode.NotFound }
+                    ? done with { Problem = done.Problem with { Detail = $"{TooOld}. {done.Problem.Detail}" } }
+                    : done;
+            }
         }
 
         async Task<HttpAnswer> UpgradeShards(EmbeddedSet set)

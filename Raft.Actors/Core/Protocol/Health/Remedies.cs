@@ -150,7 +150,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "No data is lost, and the active class goes on. Correct the conversion, and give the successor a new "
             + "version number. Or correct the state with a command, and rehearse the activation again.", null),
         ProblemCode.TablesIncompatible => (
-            "No data has changed. Roll back, or correct the release as this message says.", null),
+            "No data has changed. Deploy the release that ran before, or correct this one as the message says.", null),
         ProblemCode.IndexFailed => (
             "Correct those rows, and build the index again with raft tables --rebuild-index. Or deploy a release "
             + "without it, and drop it.", null),
