@@ -43,6 +43,7 @@ internal sealed partial class FaultInjector
         // a disk that was hanging can still stop its node
         _cluster.OnCrash = node => _cluster.After(TimeSpan.FromSeconds(1), () => _cluster.Restart(node));
         _cluster.Heal();
+        _cluster.SavesSlowly = false;
         _cluster.Faults = FaultMix.None with { BytesPerSecond = _plan.Mix.BytesPerSecond };
         foreach (var node in _cluster.All)
         {

@@ -114,7 +114,7 @@ internal sealed partial class SimulatedCluster
     /// Whether each third snapshot takes so long that the next one begins, or a snapshot of the leader arrives, before
     /// it is stored. Each fourth work on another thread is slow too, such as the write of an image.
     /// </summary>
-    public bool SavesSlowly { get; init; }
+    public bool SavesSlowly { get; set; }
 
     /// <summary>Whether each second node runs the previous version.</summary>
     public bool MixesVersions { get; }
