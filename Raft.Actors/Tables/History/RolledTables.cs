@@ -76,7 +76,8 @@ internal sealed class RolledTables : IDisposable
         if (differs is not null)
             throw new InvalidDataException(
                 $"the backup and its log give other rows than {_history.Name} had at the end of {differs.File}. The "
-                + "folder may have files of a copy of the cluster. Move those away, or choose an earlier time");
+                + "folder may have files of a copy of the cluster, or a full backup of a node that had diverged. Move "
+                + "those away, or choose an earlier time");
     }
 
     /// <summary>Turns the present state into an ordinary backup.</summary>

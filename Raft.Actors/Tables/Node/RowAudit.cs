@@ -36,14 +36,15 @@ internal sealed class RowAudit(
     {
         if (!node.HasState || tables.Disk.Rows is not { File: not null } store)
             return;
-        if (store != _store)
+        // Nothing records that an audit has ended, so a node that starts with a drift repeats it, without the warning.
+        if (store.HeadOnDisk.Drift is var drift && drift != _drift)
         {
-            (_store, _drift) = (store, store.HeadOnDisk.Drift);
-            _isDue |= _drift != 0;              // the node may have stopped before its audit
+            if (store == _store && !_suspectsLeader)
+                thread.WarnOfRepair(Warning(store.HeadOnDisk.Position), null);
+            (_drift, _isDue, _suspectsLeader) = (drift, true, true);
         }
 
-        if (store.HeadOnDisk.Drift != _drift)
-            MetWrongRow(store.HeadOnDisk.Drift);
+        _store = store;
         if (tables.AuditOrderedAt != _orderedAt)
             (_orderedAt, _isDue) = (tables.AuditOrderedAt, true);
         if (_isDue && store.HeadOnDisk.Position < _orderedAt)
@@ -60,15 +61,10 @@ internal sealed class RowAudit(
             (_suspectsLeader, _askAt) = (false, node.Now);
     }
 
-    private void MetWrongRow(ulong drift)
-    {
-        if (!_suspectsLeader)
-            thread.WarnOfRepair(
-                "A command has replaced a row that differs between this node and the leader of that time. The members "
-                + "check all their rows, and the one with wrong rows gets its state again. Check the disk and the "
-                + "memory of that node, and the rows that commands have changed since", null);
-        (_drift, _isDue, _suspectsLeader) = (drift, true, true);
-    }
+    private static string Warning(long position) =>
+        $"A command up to position {position} has replaced a row that differed between this node and the leader. The "
+        + "members now check their rows. The wrong one repairs itself, or raft status names it as diverged. If it was "
+        + "leading, its results and index entries may be wrong on all nodes: see \"A wrong row\" in repairs.md";
 
     private void Ask(IClientRequest request)
     {

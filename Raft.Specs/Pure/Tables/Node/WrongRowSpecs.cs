@@ -9,7 +9,7 @@ namespace Raft.Specs.Pure.Tables.Node;
 
 /// <summary>
 /// One simulated node gets wrong rows, and commands overwrite them. The seed selects the node, the fault, and the one
-/// member that happens to take a snapshot first.
+/// member that happens to take a snapshot first. That member may crash during or after it.
 /// </summary>
 [LargeData]
 public sealed class WrongRowSpecs
@@ -22,18 +22,21 @@ public sealed class WrongRowSpecs
         var blamed = new HashSet<(bool Leads, bool KeepsSum)>();
         foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 40, all: 400)))
         {
-            var (random, size) = (new Random(seed), seed % 4 == 0 ? 5 : 3);
+            var (random, size) = (new Random(seed), seed % 5 == 0 ? 5 : 3);
             using var tables = new Tables(size);
             var (wrong, keepsSum) = (random.Next(2) == 0 ? 1 : random.Next(2, size + 1), random.Next(3) > 0);
             var keys = Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(Keys)).Distinct().ToList();
             keys.ForEach(key => Plant(tables.Of(wrong), key, (RowFault)random.Next(3), keepsSum));
             tables.Write(Keys, TimeSpan.FromMilliseconds(300));
-            if (random.Next(3) > 0)
-                tables.Snapshot(wrong);         // otherwise the rows are only in its memory
+            var crashes = seed % 2 == 0;
+            if (random.Next(3) > 0 || (crashes && wrong > 1))
+                tables.Snapshot(wrong);         // otherwise the rows are only in its memory, which a crash would cure
 
             keys.ForEach(key => tables.Write(key, pause: TimeSpan.FromMilliseconds(random.Next(300))));
             tables.Write(Keys, TimeSpan.FromMilliseconds(300));         // the followers learn of the commits
-            tables.Snapshot(wrong > 1 ? wrong : random.Next(2, size + 1));
+            tables.Snapshot(
+                wrong > 1 ? wrong : random.Next(2, size + 1),
+                crashes ? TimeSpan.FromMicroseconds(random.Next(12_000)) : null);
             for (var second = 0; second < 40; second++)
                 tables.Write(Keys + random.Next(3), TimeSpan.FromSeconds(1));
 
@@ -84,17 +87,27 @@ public sealed class WrongRowSpecs
             _outvoted.UnionWith(_cluster.All.SelectMany(node => node.State?.Comparison.Divergence?.Nodes ?? []));
         }
 
-        public void Snapshot(int node)
+        public void Snapshot(int node, TimeSpan? crashAfter = null)
         {
             _cluster[node].TakeImage();
-            _cluster.Run(TimeSpan.FromMilliseconds(50));
+            _cluster.Run(crashAfter ?? TimeSpan.FromMilliseconds(50));
+            if (crashAfter is null)
+                return;
+            _cluster[node].Crash();
+            _cluster.Restart(_cluster[node]);
+            _cluster.Run(TimeSpan.FromSeconds(1));
+            if (_cluster[node].IsUp)
+                Snapshot(node);                 // the crash may have prevented the first one
         }
 
         public IStateMachine Start(SimulatedNode node, RegisterMachine registers)
         {
-            if (!_files.TryAdd(node.Id, new()))
+            _files.TryAdd(node.Id, new());
+            node.Disk.LosesState = () =>
+            {
                 _repaired.Add(node.Id);
-            node.Disk.LosesState = _files[node.Id].Clear;
+                _files[node.Id].Clear();
+            };
             var machine = new OpenTables(release =>
             {
                 var items = release.Has<int, Item>();

@@ -52,6 +52,8 @@ internal static class ShortcutMutants
             "failure is null || store", "failure is not null || store") { Spec = nameof(WrongRowSpecs) },
         new("shortcuts: a leader is not told of its wrong row", nameof(TableEngine),
             "AuditOrderedAt = context.Index;", "AuditOrderedAt = 0;") { Spec = nameof(WrongRowSpecs) },
+        new("shortcuts: a snapshot that a crash interrupts believes a wrong leader", nameof(RowFile<>),
+            "return sum - changes.Head.Rows;", "return default;") { Spec = nameof(WrongRowSpecs) },
         new("shortcuts: an audit misses the rows in memory", nameof(RowAudit),
             "Position < _orderedAt", "Position < 0") { Spec = nameof(WrongRowSpecs) },
         new("shortcuts: a leader's wrong row spoils a log backup", nameof(RolledTables),
