@@ -34,12 +34,12 @@ internal sealed class RowAudit(
 
     public void TurnEnded()
     {
-        if (!node.HasState || tables.Disk.Rows is not { File: not null } store)
+        if (!node.HasState || tables.Disk.Rows is not { File: { } file } store)
             return;
         // Nothing records that an audit has ended, so a node that starts with a drift repeats it, without the warning.
         if (store.HeadOnDisk.Drift is var drift && drift != _drift)
         {
-            if (store == _store && !_suspectsLeader)
+            if (store == _store || file.HasCorrected)
                 thread.WarnOfRepair(Warning(store.HeadOnDisk.Position), null);
             (_drift, _isDue, _suspectsLeader) = (drift, true, true);
         }

@@ -1,6 +1,7 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Tables.Rows;
 using Raft.Testing.Simulation;
 using static Raft.Specs.Pure.Tables.Rows.WrongRow;
@@ -14,23 +15,24 @@ namespace Raft.Specs.Pure.Tables.Node;
 [LargeData]
 public sealed class WrongRowSpecs
 {
-    private const int Keys = 12;
+    private const int Keys = 12, Untouched = -1;
 
     [Fact]
     public void Only_the_node_with_the_wrong_rows_is_repaired_or_outvoted_whether_it_leads_or_follows()
     {
         var blamed = new HashSet<(bool Leads, bool KeepsSum)>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 40, all: 400)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 60, all: 400)))
         {
             var (random, size) = (new Random(seed), seed % 5 == 0 ? 5 : 3);
             using var tables = new Tables(size);
             var (wrong, keepsSum) = (random.Next(2) == 0 ? 1 : random.Next(2, size + 1), random.Next(3) > 0);
             var keys = Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(Keys)).Distinct().ToList();
             keys.ForEach(key => Plant(tables.Of(wrong), key, (RowFault)random.Next(3), keepsSum));
+            Plant(tables.Of(wrong), Untouched, RowFault.OtherValue, keepsSum);
             tables.Write(Keys, TimeSpan.FromMilliseconds(300));
-            var crashes = seed % 2 == 0;
-            if (random.Next(3) > 0 || (crashes && wrong > 1))
-                tables.Snapshot(wrong);         // otherwise the rows are only in its memory, which a crash would cure
+            var (crashes, isInMemory) = (seed % 2 == 0, random.Next(3) == 0);
+            if (!isInMemory)
+                tables.Snapshot(wrong);
 
             keys.ForEach(key => tables.Write(key, pause: TimeSpan.FromMilliseconds(random.Next(300))));
             tables.Write(Keys, TimeSpan.FromMilliseconds(300));         // the followers learn of the commits
@@ -40,6 +42,9 @@ public sealed class WrongRowSpecs
             for (var second = 0; second < 40; second++)
                 tables.Write(Keys + random.Next(3), TimeSpan.FromSeconds(1));
 
+            Assert.True(tables.AreEqual || tables.Outvoted != "", $"seed {seed} hides a wrong row");
+            if (crashes && isInMemory && wrong > 1 && tables is { AreEqual: true, Repaired: "", Outvoted: "" })
+                continue;                       // the crash has cured it
             var (repaired, outvoted) = keepsSum ? ($"n{wrong}", "") : ("", $"n{wrong}");
             Assert.Equal((seed, repaired, outvoted), (seed, tables.Repaired, tables.Outvoted));
             blamed.Add((wrong == 1, keepsSum));
@@ -77,6 +82,10 @@ public sealed class WrongRowSpecs
         public string Outvoted => string.Join(',', _outvoted);
 
         public string Repaired => string.Join(',', _repaired);
+
+        public bool AreEqual => _replicas.Values.Select(replica => replica.Engine.Disk.Rows.View
+            .From(Row.Key(TableHead.Data)).Aggregate(default(RowSum), (sum, row) => sum + row.Sum))
+            .Distinct().Count() == 1;
 
         public TableEngine Of(int node) => _replicas[_cluster[node].Id].Engine;
 

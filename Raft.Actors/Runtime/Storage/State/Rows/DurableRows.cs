@@ -40,7 +40,8 @@ internal sealed class DurableRows<THead> : IDisposable
 
     public void Resume(Stream changes, long index) => _opener!.Resume(
         index,
-        fileAt => RowImage<THead>.Read(changes, read => fileAt(read.Since).Resume(read, index)),
+        fileAt => RowImage<THead>.Read(
+            changes, read => fileAt(read.Since).Commit(read.Since, index, read.Head, read.Rows)),
         file => Rows = new RowStore<THead>(file));
 
     public void Restore(Stream image, long index)

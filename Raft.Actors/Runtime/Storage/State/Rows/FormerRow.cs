@@ -32,6 +32,14 @@ internal readonly record struct FormerRow
         _ => from.Fail(default(FormerRow)),
     };
 
+    /// <exception cref="FormatException">The bytes are damaged.</exception>
+    public static FormerRow Read(BinaryReader from) => from.Read7BitEncodedInt() switch
+    {
+        Nothing => Of(null),
+        >= EmptyValue and var kind => new(kind, from.ReadUInt32()),
+        _ => throw new FormatException("impossible former row"),
+    };
+
     /// <summary>What it has added to the state, given any row with its key.</summary>
     public RowSum SumAt(Row key) => IsAbsent ? default : key.SumWith(_kind - EmptyValue, Checksum);
 

@@ -19,6 +19,9 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     public long Position => file.Position;
 
+    /// <summary>Whether the last commit since the file was opened had a <see cref="RowWriter.Correction"/>.</summary>
+    public bool HasCorrected => _correction != default;
+
     /// <inheritdoc cref="StateFile.PinnedLogBytes"/>
     public long PinnedLogBytes => file.PinnedLogBytes;
 
@@ -47,39 +50,21 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
 
     /// <summary>Writes changes atomically and durably. After a failure the same call can be repeated.</summary>
     /// <returns>The head that the file has got: see <see cref="RowWriter.Correction"/>.</returns>
-    public THead Commit(long since, long position, THead head, IEnumerable<Row> rows) =>
-        Commit(since, position, head, () => Write(rows));
-
-    /// <summary>
-    /// Commits the changes of a snapshot after a crash. Those do not say which rows they replace, so this reads them.
-    /// </summary>
-    public void Resume(RowImage<THead> changes, long position) => Commit(changes.Since, position, changes.Head, () =>
+    public THead Commit(long since, long position, THead head, IEnumerable<Row> rows)
     {
-        using var before = OpenView();
-        var sum = before.View<THead>().Head.Rows;
-        Write(changes.Rows.Select(row =>
-        {
-            sum += (row.IsDeleted ? default : row.Sum) - (before.Find(row)?.Sum ?? default);
-            return row;
-        }));
-        return sum - changes.Head.Rows;
-    });
-
-    public void Shrink() => file.Shrink();
-
-    public void EmptyLog() => file.EmptyLog();
-
-    public void Dispose() => file.Dispose();
-
-    private THead Commit(long since, long position, THead head, Func<RowSum> write)
-    {
-        file.Commit(since, position, () => _correction = write(), writer =>
+        file.Commit(since, position, () => _correction = Write(rows), writer =>
         {
             writer.Write7BitEncodedInt64(position);
             head.CorrectedBy(_correction).WriteTo(writer);
         });
         return head.CorrectedBy(_correction);
     }
+
+    public void Shrink() => file.Shrink();
+
+    public void EmptyLog() => file.EmptyLog();
+
+    public void Dispose() => file.Dispose();
 
     /// <summary>Returns the <see cref="RowWriter.Correction"/>.</summary>
     private RowSum Write(IEnumerable<Row> rows)

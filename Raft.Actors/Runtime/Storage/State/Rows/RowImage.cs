@@ -10,7 +10,7 @@ namespace Raft.Actors.Storage.State;
 internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> Rows) : IMachineImage
     where THead : struct, IRowHead<THead>
 {
-    private const byte Deleted = 0x80, End = 0xFF;
+    private const byte Deleted = 0x80, HasFormer = 0x40, End = 0xFF;
     private const int BufferBytes = 32 << 10;
 
     /// <exception cref="InvalidDataException">The bytes are not such an image. The rows can throw it too.</exception>
@@ -35,8 +35,12 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         var bytes = new CompactWriter().Number(Since);
         foreach (var row in Rows)
         {
-            bytes.Byte((byte)(row.Table.Number | (row.IsDeleted ? Deleted : 0)))
+            // After a crash, the commit of these changes must still be able to check what they replace.
+            var hasFormer = Since != 0 && row.Former.IsKnown;
+            bytes.Byte((byte)(row.Table.Number | (row.IsDeleted ? Deleted : 0) | (hasFormer ? HasFormer : 0)))
                 .Blob(row.Name.Span).Number(row.Number).Blob(row.Value.Span);
+            if (hasFormer)
+                row.Former.WriteTo(bytes);
             if (bytes.Written.Length < BufferBytes)
                 continue;
             target.Write(bytes.Written.Span);
@@ -51,11 +55,13 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         var sum = default(RowSum);
         while (reader.ReadByte() is not End and var kind)
         {
-            var table = (kind & ~Deleted) < THead.Layout.Tables.Count
-                ? THead.Layout.Tables[kind & ~Deleted]
+            var table = (kind & ~(Deleted | HasFormer)) is var place && place < THead.Layout.Tables.Count
+                ? THead.Layout.Tables[place]
                 : throw new FormatException("unknown table");
             var (name, number, value) = (Blob(reader), reader.Read7BitEncodedInt64(), Blob(reader));
             var row = kind >= Deleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
+            if ((kind & HasFormer) != 0)
+                row.Former = FormerRow.Read(reader);
             sum += row.Sum;
             yield return row;
         }
