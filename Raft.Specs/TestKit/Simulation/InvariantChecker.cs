@@ -211,7 +211,7 @@ internal sealed class InvariantChecker(SimulatedCluster cluster, Agreement agree
         var log = node.Replica.Ledger.Log;
         foreach (var other in cluster.All)
         {
-            if (!other.IsUp || ReferenceEquals(other, node))
+            if (other.Role is null || ReferenceEquals(other, node))     // also while it restarts for a repair
                 continue;
             var others = other.Replica.Ledger.Log;
             var (last, first) = (Math.Min(log.LastIndex, others.LastIndex), Math.Max(log.BaseIndex, others.BaseIndex));
