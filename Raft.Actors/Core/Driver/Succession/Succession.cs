@@ -28,6 +28,7 @@ internal sealed class Succession : ICaller
     private TimeSpan _lookAt = TimeSpan.MinValue;
     private TimeSpan _raiseAt = TimeSpan.MinValue;
     private long _newUpTo;                                      // no entry up to here shows a past; -1 if one does
+    private long _lastNew;                                      // its last value before that
 
     /// <param name="node">The node.</param>
     /// <param name="thread">Its thread.</param>
@@ -184,7 +185,9 @@ internal sealed class Succession : ICaller
         if (_machine.Active < Newest && _node.Now >= _lookAt)
             ActivateIfDue();
         _activation.TurnEnded();
-        _machine.IsNewGroup = IsNewGroup();
+        // A read can overtake the activation of a new group, which takes a snapshot and may have commands behind it.
+        _machine.IsNewGroup = IsNewGroup()
+            || (_machine.IsNewGroup && LogLevel >= _machine.LevelOf(Newest) && Ledger.Log.BaseIndex <= _lastNew);
         _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
         return _switch.TurnEnded() ?? BeginRecords();
     }
@@ -310,6 +313,7 @@ internal sealed class Succession : ICaller
             _newUpTo = hasPast ? -1 : index;
             if (hasPast)
                 return false;
+            _lastNew = index;
         }
 
         return _node.Role.Replica.Levels.DoAllHeardKnow(new FeatureLevel(level, 0));
