@@ -21,6 +21,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         new(() => SettingsReader.Defaults().GetByteSize("raft.max-state-size"));
 
     private readonly FoundingWarning _foundingWarning = new();
+    private readonly ConcurrentDictionary<string, Threads.QueryLanes> _lanes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
 
@@ -42,6 +43,9 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
                     : settings.InitialConfiguration.PreferLeader(recipe.Shard.Index),
             },
             Machine = recipe.Machine,
+            QueryLanes = recipe.Shard is { } shard
+                ? _lanes.GetOrAdd(shard.Name, _ => new(Math.Max(4, Environment.ProcessorCount)))
+                : null,
             Peers = new RemotePeers(system, recipe.Group),
             Clock = MachineClock.Of(system),
             Random = new Random(),

@@ -82,6 +82,9 @@ internal interface INodeEffects
     /// <param name="done">Called on the node's thread, with the exception or null.</param>
     void Background(Action work, Action<Exception?> done);
 
+    /// <summary>The same for a query, which may have to wait for those of its kind in other shards.</summary>
+    void Query(string kind, Action work, Action<Exception?> done) => Background(work, done);
+
     /// <summary>
     /// Sets the timer that calls <see cref="NodeDriver.Wake"/>. This replaces the timer's earlier time. If the time is
     /// now or earlier, the call comes after all messages that have arrived already.

@@ -35,6 +35,9 @@ internal sealed record NodeSetup
     public Action<Func<object>, IActorRef> Background { get; init; } = (work, to) =>
         Threads.WorkerThreads.Background.Run(() => to.Tell(work(), ActorRefs.NoSender));
 
+    /// <summary>What the shards of a set share for their background queries; null for any other group.</summary>
+    public Threads.QueryLanes? QueryLanes { get; init; }
+
     /// <summary>Timers for times that are shorter than the steps of Akka's scheduler.</summary>
     public TimeProvider ShortTimers { get; init; } = TimeProvider.System;
 

@@ -143,6 +143,26 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         _setup.Background(() => Finished.After(held, done), Self);
     }
 
+    public void Query(string kind, Action work, Action<Exception?> done)
+    {
+        if (_setup.QueryLanes is not { } lanes)
+        {
+            Background(work, done);
+            return;
+        }
+
+        _pendingEffects++;
+        var (held, self, background) = (_lock?.Holding(work) ?? work, Self, _setup.Background);
+        lanes.Start(kind, ended => background(
+            () =>
+            {
+                var finished = Finished.After(held, done);
+                ended();
+                return finished;
+            },
+            self));
+    }
+
     public void Share(HighWaterMark mark, TimeSpan within, Action<Exception?> done)
     {
         _pendingEffects++;

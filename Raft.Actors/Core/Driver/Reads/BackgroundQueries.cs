@@ -135,7 +135,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
     {
         var (place, result, seen) = ((query.Kind, now + SlowAfter), default(ReadOnlyMemory<byte>), 0L);
         _running.Add(place);
-        effects.Background(() => (result, seen) = query.Run(), broken =>
+        effects.Query(query.Kind, () => (result, seen) = query.Run(), broken =>
         {
             _running.Remove(place);
             var position = Math.Max(query.Position, seen);
