@@ -91,8 +91,11 @@ internal abstract class ClientVerb : Verb
 
     /// <param name="line">The command line.</param>
     /// <param name="longest">The longest time limit that the verb's route accepts, if it is not the usual one.</param>
-    protected ClusterClient Cluster(ParseResult line, TimeSpan? longest = null) =>
-        new(_embedded?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line))
+    protected ClusterClient Cluster(ParseResult line, TimeSpan? longest = null) => Cluster(line, _embedded, longest);
+
+    /// <summary>The same for another group, such as a shard of <see cref="Set"/>.</summary>
+    protected ClusterClient Cluster(ParseResult line, EmbeddedGroup? group, TimeSpan? longest = null) =>
+        new(group?.Nodes ?? Nodes(line), TimeoutOf(line), _access.Read(line))
         {
             IsEmbedded = IsEmbedded,
             MaxRequestTimeout = longest,

@@ -49,8 +49,11 @@ internal sealed class ActivateVerb : ClientVerb
         // The process has only some shards.
         if (answer.Status == HttpStatusCode.Conflict)
             answer = await cluster.Ask(leader.Address, HttpMethod.Get, "/v1/version", cancel);
-        return answer.Ok && answer.Read(AdminJson.Bodies.VersionBody) is { Newest: > 1 } body ? body.Summary : null;
+        return SummaryIn(answer);
     }
+
+    public static string? SummaryIn(HttpAnswer answer) =>
+        answer.Ok && answer.Read(AdminJson.Bodies.VersionBody) is { Newest: > 1 } body ? body.Summary : null;
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {

@@ -85,9 +85,22 @@ internal sealed class StatusVerb : ClientVerb
         if (status.Placement is { } placement)
             WriteError(line, $"placement: {placement.Summary}");
         WriteHints(line, status.Items.Select(shard => shard.Hint));
+        if (await VersionsOf(line, set, cluster, status, cancel) is { } versions)
+            WriteError(line, $"state machine: {versions}");
         foreach (var text in SetLines.Problems(status, GivenNodes(line), GivenAccess(line)))
             WriteError(line, text);
         return SetLines.CodeOf(status);
+    }
+
+    /// <summary>The first shard answers for all, but only while each has a leader.</summary>
+    private async Task<string?> VersionsOf(
+        ParseResult line, EmbeddedSet set, ClusterClient hosts, SetStatusBody status, CancellationToken cancel)
+    {
+        if (status.Items.Any(shard => shard.Leader is null)
+            || await EmbeddedGroup.Find(hosts, set.Roots, set.Shards.First().Group, cancel) is not ({ } first, null))
+            return null;
+        using var shard = Cluster(line, first);
+        return ActivateVerb.SummaryIn(await shard.Get("/v1/version?shards=all", cancel));
     }
 
     private int ShowShard(ParseResult line, ShardBody shard)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Raft.AspNetCore;
+using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;
 using Raft.Host.Output;
@@ -55,6 +56,8 @@ internal sealed class TablesVerb : ClientVerb
             return (drop ?? rebuild) is null
                 ? await UpgradeFormat(line, cancel)
                 : throw new UsageException("give --upgrade-format without a change of an index");
+        if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))
+            return await ListShards(line, Set, cancel);
         using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
         if ((drop ?? rebuild) is not { } index)
         {
@@ -68,6 +71,23 @@ internal sealed class TablesVerb : ClientVerb
             : await cluster.Write(HttpMethod.Delete, path, null, null, cancel);
         return Report(line, done, output =>
             output.WriteLine($"{index} is {(drop is null ? "being built" : "dropped")}"));
+    }
+
+    private async Task<int> ListShards(ParseResult line, EmbeddedSet set, CancellationToken cancel)
+    {
+        using var hosts = Cluster(line);
+        var code = ExitCode.Done;
+        foreach (var shard in set.Shards)
+        {
+            line.InvocationConfiguration.Output.WriteLine($"{shard.Group}:");
+            var (group, unknown) = await EmbeddedGroup.Find(hosts, set.Roots, shard.Group, cancel);
+            using var members = unknown is null ? MachineGroup(line, group) : null;
+            var listed = unknown ?? await members!.Get("/v1/tables", cancel);
+            code = Math.Max(
+                code, Report(line, listed, output => Print(listed.Read(MachineJson.Bodies.TablesBody), output)));
+        }
+
+        return code;
     }
 
     /// <summary>A shard with the new format ignores the request, so an interrupted run can be repeated.</summary>

@@ -75,7 +75,11 @@ public sealed class PlacedTablesSpecs
         await Wait.For("all shards are activated", () => set.Raft("activate", "2"), done => done.Code == 0);
 
         await GrowToFiveHosts(set, release, host => Write(host, 1));
-        Assert.Matches("migration.*running", (await set.Online(0, "tables", "--group", "bank-1")).Output);
+        Assert.Matches(
+            "(?s)bank-1:.*migration.*running.*bank-2:", (await set.Online(0, "tables", "--group", "bank")).Output);
+        await Wait.For(
+            "the status shows the migration", () => set.Raft("status"),
+            status => status.Error.Contains("is still running", StringComparison.Ordinal));
         await set.Online(0, "backup", set.Backup);
         RaftCatalog.Verify(set.Backup, () => new Parcels(release));
         await AllAreRight();
