@@ -23,6 +23,7 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
     json.SerializerOptions.RespectNullableAnnotations = true;
     json.SerializerOptions.AddRaftTypes();
+    json.SerializerOptions.Converters.Add(new JsonStringEnumConverter());     // by name, as enums are stored
 });
 builder.Services.AddOpenApi(api => api.AddSchemaTransformer<ValueSchemas>());
 // A state machine outlives every scope, so it must not take a scoped service. By default only Development checks that.
