@@ -33,8 +33,8 @@ public static class RaftCatalog
     /// Compares a release with the catalog in a backup, as a node does at its start. Then it runs the release's
     /// migrations and fills on a scratch copy of all rows, in the folder for temporary files. It runs no handler.
     /// <para>
-    /// A row that the release cannot read, or that has a null where the release declares none, is only named on the
-    /// console. The overload with <c>progress</c> fails for those too.
+    /// It only names on the console what a migration discards, and the rows that do not fit the release: those that it
+    /// cannot read, that <c>back</c> fails on, or that have a null where the release declares none.
     /// </para>
     /// </summary>
     /// <param name="backup">The path of a recent backup of the group, or of its whole set.</param>
@@ -42,20 +42,19 @@ public static class RaftCatalog
     /// <exception cref="RaftCatalogException">The release would misread the data, or would fail at a row.</exception>
     /// <exception cref="InvalidDataException">The file is damaged, or is no backup of tables.</exception>
     public static void Verify(string backup, Func<RaftTableMachine> machine) =>
-        Verify(backup, machine, _ => { }, Console.WriteLine);
+        Verify(backup, machine, _ => { }, Console.WriteLine, strict: false);
 
-    /// <summary>
-    /// Does the same, and also fails for a row that the release cannot read, or that has a null where it declares none.
-    /// </summary>
+    /// <summary>Does the same with an output of your own, and can fail for rows that do not fit the release.</summary>
     /// <param name="backup">The path of a recent backup of the group, or of its whole set.</param>
     /// <param name="machine">Creates the state machine of the next release.</param>
-    /// <param name="progress">Gets a line about once a second, such as the output of your test.</param>
+    /// <param name="output">Gets the findings, and the progress about once a second.</param>
+    /// <param name="strict">Whether a row that does not fit the release fails the test.</param>
     /// <exception cref="RaftCatalogException">The release would misread the data, or would fail at a row.</exception>
     /// <exception cref="InvalidDataException">The file is damaged, or is no backup of tables.</exception>
-    public static void Verify(string backup, Func<RaftTableMachine> machine, Action<string> progress)
+    public static void Verify(string backup, Func<RaftTableMachine> machine, Action<string> output, bool strict = true)
     {
-        ArgumentNullException.ThrowIfNull(progress);
-        Verify(backup, machine, progress, rows => throw new RaftCatalogException(rows));
+        ArgumentNullException.ThrowIfNull(output);
+        Verify(backup, machine, output, output, strict);
     }
 
     /// <summary>
@@ -116,7 +115,7 @@ public static class RaftCatalog
     }
 
     private static void Verify(
-        string backup, Func<RaftTableMachine> machine, Action<string> progress, Action<string> warn)
+        string backup, Func<RaftTableMachine> machine, Action<string> progress, Action<string> warn, bool strict)
     {
         ArgumentNullException.ThrowIfNull(machine);
         using var release = machine();
@@ -129,12 +128,16 @@ public static class RaftCatalog
                 var name = part.Group ?? "the tables";
                 if (release.Engine.Inspect(part.OpenState()).Mismatch is { } why)
                     throw new RaftCatalogException($"This release would misread {name}. {why}");
-                var (_, failures, warnings) = Try(release.Engine, part, text => progress($"{name}: {text}"));
-                if (!failures.IsEmpty)
+                var report = Try(release.Engine, part, text => progress($"{name}: {text}"));
+                if (!report.Failures.IsEmpty)
                     throw new RaftCatalogException(
-                        $"The activation of this release would stop in {name}:{TrialReport.Listed(failures)}");
-                if (!warnings.IsEmpty)
-                    warn($"Some rows of {name} do not fit this release:{TrialReport.Listed(warnings)}");
+                        $"The activation of this release would fail in {name}:{TrialReport.Listed(report.Failures)}");
+                foreach (var loss in report.Losses)
+                    warn($"{name}: {loss}");
+                if (report.Warnings.IsEmpty)
+                    continue;
+                var unfit = $"Some rows of {name} do not fit this release:{TrialReport.Listed(report.Warnings)}";
+                warn(strict ? throw new RaftCatalogException(unfit) : unfit);
             }
         }
     }

@@ -8,6 +8,10 @@ internal static class CatalogAdvice
 {
     private const int MaxShown = 10;
 
+    private const string OwnIds =
+        "Keep the type of a command with [RaftOnce], though: a new one does not know the old ids, so a request that is "
+        + "repeated across the deployment would run twice.";
+
     /// <summary>Returns sentences, or null if there is no difference.</summary>
     /// <param name="differences">What <see cref="CatalogMerge"/> has found.</param>
     /// <param name="catalog">The catalog that it has compared the release with.</param>
@@ -27,6 +31,9 @@ internal static class CatalogAdvice
         OtherSteps(var version, var activated) =>
             $"Version {version} was activated with {string.Join(", ", activated)}. Keep exactly these, in this order, "
             + $"and give new steps the version {nextVersion}.",
+        UsedVersion(var step) =>
+            $"Version {step.Version} has migrated {step.Path} already, so this release's migration would never run. "
+            + $"Write Succeeds({nextVersion - 1}), and give it the version {nextVersion}.",
         UnknownDrop(var drop, var lacking) => $"{drop} names nothing that is stored. This release lacks {lacking}.",
         TooManyIndexes => $"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.",
         SharedDefault(var index, var column, var isStored) =>
@@ -46,13 +53,13 @@ internal static class CatalogAdvice
 
     private static string Predicate(At difference, int nextVersion) => difference switch
     {
-        OtherType(_, var stored, var own, var isKey) =>
-            $"is stored as {stored}, and this release has {own}. {Instead(isKey, nextVersion)}",
-        BecameAbstract(_, var isKey) =>
-            $"is stored without a subclass, so it cannot be abstract. {Instead(isKey, nextVersion)}",
-        OtherKey(_, var stored, var own) =>
+        OtherType(var path, var stored, var own, var isKey) =>
+            $"is stored as {stored}, and this release has {own}. {Instead(path, isKey, nextVersion)}",
+        BecameAbstract(var path, var isKey) =>
+            $"is stored without a subclass, so it cannot be abstract. {Instead(path, isKey, nextVersion)}",
+        OtherKey(var path, var stored, var own) =>
             $"is sorted by ({NamesOf(stored)}), and this release has ({NamesOf(own)}). Mark a renamed property with "
-            + $"[RaftRenamed]. {Instead(isKey: true, nextVersion)}",
+            + $"[RaftRenamed]. {Instead(path, isKey: true, nextVersion)}",
         OtherFlags(_, var stored, var own) =>
             $"is stored by its name and combines ({stored}), so stored values would become ({own}). Keep its flags, "
             + "and add another member for the new combination.",
@@ -72,7 +79,7 @@ internal static class CatalogAdvice
             + $"{Rename(stored, isInRoot)}. "
             + (added.HasTypeOf(stored) ? "" : $"To convert its values, write {Migrate(nextVersion)}. ")
             + $"If the two are unrelated, write {(needsDefault ? Drop(nextVersion, path) : Unrelated(path))} in the "
-            + "constructor.",
+            + $"constructor.{(isInRoot && IsOfCommand(path) ? $" {OwnIds}" : "")}",
         MayBeMoved(var path, var added) =>
             $"is stored, and this release lacks it and adds '{added}'. If the two are unrelated, write "
             + $"{Unrelated(path)} in the constructor. To move its values, write {Migrate(nextVersion)}.",
@@ -86,10 +93,15 @@ internal static class CatalogAdvice
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
     };
 
-    private static string Instead(bool isKey, int version) =>
-        $"To change the rows of a table, keep their old record under another name, and write {Migrate(version)}"
-        + (isKey ? $"; for another key, write Migrate({version}, Former<…>(name), into: [table], …)" : "")
-        + ". To change a message, give it a new [RaftType].";
+    private static string Instead(string path, bool isKey, int version) => IsOfCommand(path)
+        ? "To change a command, keep that property with its old type, and add a nullable one beside it. Or give the "
+            + $"command a new [RaftType]. {OwnIds}"
+        : $"To change the rows of a table, keep their old record under another name, and write {Migrate(version)}"
+            + (isKey ? $"; for another key, write Migrate({version}, Former<…>(name), into: [table], …)" : "")
+            + ". To change a message, give it a new [RaftType].";
+
+    private static bool IsOfCommand(string path) =>
+        path.StartsWith(TableSchema.NameOf(MessageKind.Command, ""), StringComparison.Ordinal);
 
     private static string Migrate(int version) => $"Migrate({version}, table, old => …, back: row => …)";
 

@@ -14,6 +14,9 @@ internal abstract record CatalogDifference
     /// <summary>The release has other steps for a version than those that were activated.</summary>
     public sealed record OtherSteps(int Version, ImmutableArray<TableStep> Activated) : CatalogDifference;
 
+    /// <summary>The release would migrate the result of a complete migration, under the same version.</summary>
+    public sealed record UsedVersion(TableStep Complete) : CatalogDifference;
+
     /// <summary>A new drop names nothing, while the release lacks a stored name.</summary>
     public sealed record UnknownDrop(TableStep Drop, string Lacking) : CatalogDifference;
 

@@ -49,6 +49,14 @@ internal sealed class CatalogMerge
         return (merge._differences.Count == 0 ? next : catalog, [.. merge._differences]);
     }
 
+    /// <summary>The stored names that a release lacks without a line that says so.</summary>
+    public static List<string> Unexplained(TableCatalog catalog, TableSchema schema)
+    {
+        var merge = new CatalogMerge(catalog, schema.For(catalog));
+        merge.Run();
+        return merge._unexplained;
+    }
+
     private CatalogDifference? CompareVersions()
     {
         if (_schema.Newest < _catalog.Version)
@@ -56,9 +64,13 @@ internal sealed class CatalogMerge
         if (_schema.Oldest > _catalog.CompleteVersion)
             return new SkippedSteps(_schema.Oldest);
         var done = _catalog.Steps.ToLookup(step => step.Version);
-        return _schema.Steps.GroupBy(step => step.Version)
-            .FirstOrDefault(own => done.Contains(own.Key) && !own.SequenceEqual(done[own.Key])) is { } other
-            ? new OtherSteps(other.Key, [.. done[other.Key]])
+        if (_schema.Steps.GroupBy(step => step.Version)
+            .FirstOrDefault(own => done.Contains(own.Key) && !own.SequenceEqual(done[own.Key])) is { } other)
+            return new OtherSteps(other.Key, [.. done[other.Key]]);
+        return _catalog.Steps.FirstOrDefault(step => step.Version <= _catalog.CompleteVersion
+            && _schema.Steps.Contains(step) && step.HasLedTo(_schema.At(step.Version - 1).Root.Find(step.Path)))
+            is { } used
+            ? new UsedVersion(used)
             : null;
     }
 

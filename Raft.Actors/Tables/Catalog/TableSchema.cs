@@ -20,18 +20,32 @@ internal enum StepKind : byte
 /// <param name="Meanwhile">The type and the default for a dropped property that has none; or null.</param>
 internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape? Meanwhile = null)
 {
+    private const int MostChanges = 16;
+
     /// <summary>
     /// For a migration: the orders of rows that stay the same, so that their page tokens do too. Each is the columns of
     /// an index with commas, or empty for the key.
     /// </summary>
     public ImmutableArray<string> KeptLists { get; init; } = [];
 
+    /// <summary>
+    /// For a migration: hashes of the parts that only the old table has, after <c>-</c>, and of those that only the new
+    /// one has, after <c>+</c>. They tell it from a later migration to which someone has given the same version.
+    /// </summary>
+    public ImmutableArray<string> Changes { get; init; } = [];
+
+    public static ImmutableArray<string> ChangesBetween(Shape? old, Shape? next) =>
+    [
+        .. PartsOf(old).Except(PartsOf(next)).Select(part => $"-{part}").Take(MostChanges),
+        .. PartsOf(next).Except(PartsOf(old)).Select(part => $"+{part}").Take(MostChanges),
+    ];
+
     public static TableStep Read(ref CompactReader from)
     {
         var step = new TableStep(
             (int)from.Number(), (StepKind)from.UpTo((byte)StepKind.Migrate), from.Text(),
             from.Flag() ? Shape.Read(ref from) : null);
-        return step.Kind == StepKind.Migrate ? step with { KeptLists = from.Texts() } : step;
+        return step.Kind == StepKind.Migrate ? step with { KeptLists = from.Texts(), Changes = from.Texts() } : step;
     }
 
     public void WriteTo(CompactWriter to)
@@ -39,7 +53,16 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
         to.Number(Version).Byte((byte)Kind).Text(Path).Flag(Meanwhile is not null);
         Meanwhile?.WriteTo(to);
         if (Kind == StepKind.Migrate)
-            to.Texts(KeptLists);
+            to.Texts(KeptLists).Texts(Changes);
+    }
+
+    /// <summary>Whether a table looks like the result of this migration. A removed part may be back.</summary>
+    public bool HasLedTo(Shape? table)
+    {
+        var parts = PartsOf(table).ToHashSet();
+        var has = Changes.ToLookup(change => change[0], change => parts.Contains(change[1..]));
+        return table is not null && has.Count > 0 && !has['+'].Contains(false)
+            && (!has.Contains('-') || has['-'].Contains(false));
     }
 
     /// <summary>A later release may edit <see cref="Meanwhile"/>, and it is still the same step.</summary>
@@ -48,6 +71,10 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
     public override int GetHashCode() => HashCode.Combine(Version, Kind, Path);
 
     public override string ToString() => $"{Kind}({Version}, \"{Path}\")";
+
+    private static IEnumerable<string> PartsOf(Shape? table) =>
+        from one in table?.WithPaths() ?? []
+        select $"{FieldHash.Empty.And(one.Path).And(one.Shape.Type).And(one.Shape.IsNullable).Value >> 32:x8}";
 }
 
 /// <summary>An index of a table.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
@@ -17,7 +18,7 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
     public static ForeignCommand? Of(StoredMessage command, ShapePair shapes, IReadOnlySet<Type> rowRecords)
     {
         var (ignored, assumed) = (default(string), new HashSet<(Type, string)>());
-        foreach (var (value, _, variant) in RecordsIn(command.Json, shapes))
+        foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(command.Json), shapes))
         {
             foreach (var part in variant.Properties)
             {
@@ -35,7 +36,8 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
     /// <summary>Refuses a client's command after its handler has run, if it would ignore or erase a value.</summary>
     /// <param name="tables">The transaction.</param>
     /// <param name="before">Its changes before the handler.</param>
-    public void Check(TableTransaction tables, RowChanges before)
+    /// <param name="migrations">Those of the leader's release.</param>
+    public void Check(TableTransaction tables, RowChanges before, DeclaredMigrations migrations)
     {
         foreach (var row in tables.Rows.Changes.All.Where(one => one.Table == TableHead.Data && !one.IsDeleted))
         {
@@ -47,7 +49,9 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
                 throw tables.Fail(TableFailure.NeedsUpgrade(
                     $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
                     + $"of {hidden}"));
-            if (Assumed.Count > 0 && Erased(old, TableRow.Of(row).Json, table.Row) is { } erased)
+            if (Assumed.Count > 0
+                && (Erased(StoredJson.Parse(old), StoredJson.Parse(TableRow.Of(row).Json), table.Row)
+                    ?? ErasedInNewForm(tables, migrations, table.Stored.Name, replaced, row)) is { } erased)
                 throw tables.RefuseOnAllNodes(
                     $"the sender's release does not know {erased}, so the command would erase its stored value. Send "
                     + "it from a process whose release has that property");
@@ -55,23 +59,36 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
     }
 
     private static IEnumerable<(JsonElement Value, ShapePlace Record, ShapePlace Variant)> RecordsIn(
-        ReadOnlyMemory<byte> json, ShapePair shapes) =>
-        from found in new ShapePlace(shapes.Stored, shapes.Own, null).RecordsIn(StoredJson.Parse(json))
+        JsonElement json, ShapePair shapes) =>
+        from found in new ShapePlace(shapes.Stored, shapes.Own, null).RecordsIn(json)
         let variant = found.Place.VariantOf(found.Value)
         where variant.Own is not null
         select (found.Value, found.Place, variant);
+
+    /// <summary>Until a migration switches, commands have its new record, while the rows have the old one.</summary>
+    private string? ErasedInNewForm(
+        TableTransaction tables, DeclaredMigrations migrations, string table, Row replaced, Row row)
+    {
+        if (migrations.All.FirstOrDefault(one => one.Source.Name == table)
+                is not { Converter: { } converter, Version: var version }
+            || version <= tables.Catalog.CompleteVersion
+            || (converter.NewForm(tables, replaced), converter.NewForm(tables, row)) is not ({ } old, { } next))
+            return null;
+        var shape = tables.Binding.Release.At(version).DeclaredRoot.Find(table)!.Parts[1].AddedAt(1);
+        return Erased(old, next, new(shape with { Name = table }, shape));
+    }
 
     /// <summary>
     /// The path at which an assumed default has taken the place of a value, or null. Nothing says which new item of a
     /// collection an old one has become, so the values at each path are counted.
     /// </summary>
-    private string? Erased(ReadOnlyMemory<byte> old, ReadOnlyMemory<byte> next, ShapePair shapes)
+    private string? Erased(JsonElement old, JsonElement next, ShapePair shapes)
     {
         var (had, has) = (ValuesIn(old), ValuesIn(next));
         return has.FirstOrDefault(path => path.Any(one => one.IsDefault && one.IsAssumed)
             && path.Count(one => !one.IsDefault) < had[path.Key].Count(one => !one.IsDefault))?.Key;
 
-        ILookup<string, (bool IsDefault, bool IsAssumed)> ValuesIn(ReadOnlyMemory<byte> json) =>
+        ILookup<string, (bool IsDefault, bool IsAssumed)> ValuesIn(JsonElement json) =>
             (from found in RecordsIn(json, shapes)
              from part in found.Variant.Properties
              where Assumed.Any(one => one.Name == part.Name)

@@ -85,11 +85,21 @@ internal sealed class TableAccess(
     public bool Remove(object key)
     {
         var tables = ToChange();
-        if (Find(tables, key) is not (var name, { } old))
+        var (name, old) = Find(tables, key);
+        if (old is null)
+        {
+            tables.MissesRemoval(name);
             return false;
+        }
+
         var table = BoundIn(tables);
         if (!table.Row.KnowsAll)
-            Project(tables, table.Complete(TableRow.Of(old)), table.Row, tables.RemovesHidden);
+            Project(tables, table.Complete(TableRow.Of(old)), table.Row, (record, path) =>
+            {
+                tables.RemovesHidden(record, path);
+                if (ConverterIn(tables) is not null)
+                    tables.RemovesHidden(rowType, path);    // the handler would move the row in its new form
+            });
         tables.Replace(table, name, old, null);
         UnfilledIn(tables)?.Add(this, name, old);
         return true;

@@ -52,6 +52,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
             tables.CheckSize(otherBytes);
             TableGrowth.Check(tables, savepoint, work);
             MigrationCopy.In(release, tables)?.Follow(otherBytes);
+            tables.RecordMissedRemovals(otherBytes);
             return new EntryStep(work) { CommandBytes = entry.Command, ReplyBytes = reply };
         }
         catch
@@ -141,7 +142,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         if (cause == EntryCause.Client)
         {
-            foreign?.Check(tables, before);
+            foreign?.Check(tables, before, release.Migrations);
             var hasRecord = tables.Unseen is not null && TypedBytes.JsonIn(written).Span.Contains((byte)':');
             if (hasRecord && AwaitsHandover())
                 throw tables.Fail(StoredJson.Unknown($"the property {tables.Unseen!.Min} of a row"));

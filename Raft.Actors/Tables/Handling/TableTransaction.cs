@@ -15,6 +15,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The types of the records with hidden values that it has removed, and a path for each.</summary>
     private Dictionary<Type, string>? _removedHidden;
 
+    /// <summary>The keys that it has removed although they had no row.</summary>
+    private List<Row>? _missedRemovals;
+
     private long _readRows, _readBytes;
 
     public RowTransaction Rows => rows;
@@ -74,6 +77,25 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
             RefuseMoves();
     }
 
+    public void MissesRemoval(Row key) => (_missedRemovals ??= []).Add(key);
+
+    /// <summary>
+    /// Writes those as deletions, so that undoing an earlier deletion does not bring back a row that somebody has
+    /// removed on purpose since. They only use spare room, so no command fails because of them.
+    /// </summary>
+    /// <param name="otherBytes">The size of what the result has beside its rows.</param>
+    public void RecordMissedRemovals(long otherBytes)
+    {
+        foreach (var key in _missedRemovals ?? [])
+        {
+            if (rows.Changes.Find(key) is null
+                && rows.Changes.Bytes + otherBytes + TableResult.SizeOf(key) <= MaxResultBytes / 2)
+                rows.Put(Row.Key(key.Table, key.Name), FormerRow.Of(null));
+        }
+
+        _missedRemovals = null;
+    }
+
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
     public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
 
@@ -100,7 +122,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        (_removedHidden, Unfilled, Unseen) = (null, null, null);
+        (_removedHidden, _missedRemovals, Unfilled, Unseen) = (null, null, null, null);
     }
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>

@@ -67,6 +67,9 @@ internal sealed class DeclaredMigrations
         select new TableStep(same.Key.Version, StepKind.Migrate, same.Key.name)
         {
             KeptLists = same.First().Converter is { } converter ? ["", .. converter.SharedLists] : [],
+            Changes = TableStep.ChangesBetween(
+                same.Select(one => one.Source).FirstOrDefault(table => table.Name == same.Key.name)?.Shape,
+                same.SelectMany(one => one.Targets).FirstOrDefault(table => table.Name == same.Key.name)?.Shape),
         }).OrderBy(step => step.Path, StringComparer.Ordinal);
 
     /// <summary>The tables that are stored when the migrations up to a version are complete.</summary>

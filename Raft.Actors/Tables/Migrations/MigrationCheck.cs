@@ -14,8 +14,9 @@ internal static class MigrationCheck
         {
             if (Lacking(catalog.Root.Find(source.Name)!, source.Shape, source.Name, dropped) is { } path)
                 return $"'{path}' is stored, and {source.RowType.Name} lacks it, so the migration would lose its "
-                    + "values. Give that record the property" + (catalog.Version < version
-                        ? $", or write Drop({version}, \"{path}\") to erase them"
+                    + "values. Give that record the property, and pass it on in your functions"
+                    + (catalog.Version < version
+                        ? $". Or write Drop({version}, \"{path}\") to erase them"
                         : "");
         }
 

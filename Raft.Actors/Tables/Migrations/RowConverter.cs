@@ -106,22 +106,65 @@ internal sealed class RowConverter
         var before = replaced is null ? null : Former.RowIn(tables, replaced);
         if (_shared.Exists(one => one.Index.IsUnique))
             ProbeIndexes(tables, _table.BoundIn(tables));
-        string problem;
+        var (old, problem) = TryBack(before, row, wanted);
+        return old ?? throw tables.RefuseOnAllNodes(
+            $"this row of {_table.Name} cannot be stored before the migration of version {_table.MigratesAt} is "
+            + $"activated and complete, because {problem}");
+    }
+
+    /// <summary>The JSON of a stored row in the new form, or null if the function fails on it.</summary>
+    public JsonElement? NewForm(TableTransaction tables, Row stored) =>
+        TryCall(_convert, Former.RowIn(tables, stored)) is { } row ? JsonOf(row, _table) : null;
+
+    /// <summary>
+    /// Converts a stored row back and forth. Returns the properties of the old record that this changes, and why a
+    /// command could not save the row as it is. A row that cannot be converted is for the copy to report.
+    /// </summary>
+    public (List<string> Discarded, string? Problem) RoundTrip(TableTransaction tables, Row stored)
+    {
         try
         {
-            var old = WithUnconverted(Call(_back, row, "back"), before, wanted);
-            if (StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table)))
-                return old;
-            problem = $"{Former.RowType.Name} cannot hold one of its values";
+            using var culture = InvariantScope.Begin();
+            var old = Former.RowIn(tables, stored);
+            var row = Convert(old);
+            var seen = TryCall(_back, row);
+            return old.Equals(seen) ? ([], null) : (
+                seen is null ? [] : Differences(JsonOf(old, Former), JsonOf(seen, Former)),
+                TryBack(old, row, JsonOf(row, _table)).Problem);
+        }
+        catch (Exception wrong) when (wrong is not OutOfMemoryException)
+        {
+            return ([], null);
+        }
+
+        static List<string> Differences(JsonElement old, JsonElement seen) => StoredJson.AreEqual(old, seen) ? []
+            : old.ValueKind != JsonValueKind.Object || seen.ValueKind != JsonValueKind.Object ? ["the value"]
+            : [
+                .. old.EnumerateObject().Where(part =>
+                        !seen.TryGetProperty(part.Name, out var same) || !StoredJson.AreEqual(part.Value, same))
+                    .Select(part => part.Name),
+            ];
+    }
+
+    private (object? Old, string? Problem) TryBack(object? before, object row, JsonElement wanted)
+    {
+        try
+        {
+            var plain = Call(_back, row, "back");
+            var (old, isWhole) = WithUnconverted(plain, before, wanted);
+            return isWhole && Gives(old) ? (old, null)
+                : isWhole && !Gives(plain) ? (null, $"{Former.RowType.Name} cannot hold one of its values")
+                : (null, $"it changes an item of a collection in which {Former.RowType.Name} has values that the "
+                    + "migration discards, and an earlier release would lose them");
         }
         catch (CommandFailedException failed)
         {
-            problem = failed.Message;
+            return (null, failed.Message);
         }
 
-        throw tables.RefuseOnAllNodes(
-            $"this row of {_table.Name} cannot be stored before the migration of version {_table.MigratesAt} is "
-            + $"activated and complete, because {problem}");
+        // Only what is stored counts. A local time in memory still knows which of two equal hours it means.
+        bool Gives(object old) => StoredJson.AreEqual(
+            wanted, JsonOf(Convert(Parse(Format.WriteValue(old, Former.RowType, refusesNull: false))), _table));
     }
 
     private string? ChangedIndex(object old, object row)
@@ -147,11 +190,11 @@ internal sealed class RowConverter
     /// a rollback, and so does a corrected function. A property whose old value would change the new row is not kept:
     /// it was merged into one that the command has changed.
     /// </summary>
-    private object WithUnconverted(object next, object? before, JsonElement wanted)
+    private (object Old, bool IsWhole) WithUnconverted(object next, object? before, JsonElement wanted)
     {
         var seen = Seen(before);
         if (before is null || before.Equals(seen))
-            return next;
+            return (next, true);
         var (stored, plain, isReadable) = (JsonOf(before, Former), JsonOf(next, Former), seen is not null);
         if (!isReadable)
         {
@@ -162,22 +205,20 @@ internal sealed class RowConverter
 
         // A row on which the function fails is never refused, because the copy waits until a command replaces it.
         var (merged, isWhole) = UnconvertedValues.Keep(stored, JsonOf(seen!, Former), plain);
-        if (isReadable && !isWhole)
-            throw new CommandFailedException(
-                $"it changes an item of a collection in which {Former.RowType.Name} has values that the migration "
-                + "discards, and an earlier release would lose them");
-        return Parse(UnconvertedValues.MostOf(StoredJson.Parse(merged), plain, Fits, keepsLists: isReadable));
+        return isReadable && !isWhole
+            ? (next, false)
+            : (Parse(UnconvertedValues.MostOf(StoredJson.Parse(merged), plain, Fits, keepsLists: isReadable)), true);
 
         object? Seen(object? old) => TryCall(_back, TryCall(_convert, old));
 
         bool Fits(ReadOnlyMemory<byte> json) =>
             TryCall(_convert, Parse(json)) is { } row && StoredJson.AreEqual(wanted, JsonOf(row, _table));
-
-        object Parse(ReadOnlyMemory<byte> json) =>
-            Format.Read("", json, Former.RowType) is var read && read.Value is not null
-                ? read.Value
-                : throw new CommandFailedException(read.Problem);
     }
+
+    private object Parse(ReadOnlyMemory<byte> json) =>
+        Format.Read("", json, Former.RowType) is var read && read.Value is not null
+            ? read.Value
+            : throw new CommandFailedException(read.Problem);
 
     /// <summary>Null for a row on which the function fails. A command may replace it.</summary>
     private object? TryCall(Func<object, object?> function, object? row)

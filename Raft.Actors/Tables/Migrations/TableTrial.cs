@@ -5,7 +5,7 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// A dry run of an activation. It loads the rows into a scratch copy, and runs the real activation and the real jobs on
 /// that, so it meets all that they would meet, such as two rows that collide. Where a job would stop, it notes the row
-/// and goes on. Then it reads each row as the release would.
+/// and goes on. Then it compares what is migrated with its source, and reads the other rows as the release would.
 /// </summary>
 /// <param name="release">The release.</param>
 /// <param name="schema">The same as data.</param>
@@ -15,11 +15,11 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
 {
     private const int RowsOfAStep = 4096;
 
-    private readonly List<string> _failures = [], _warnings = [];
+    private readonly List<string> _failures = [], _warnings = [], _losses = [];
     private TableState _state = TableState.Empty(schema);
     private int _first;                         // the complete version before the trial
 
-    public TrialReport Result => new(null, [.. _failures], [.. _warnings]);
+    public TrialReport Result => new(null, [.. _failures], [.. _warnings]) { Losses = [.. _losses] };
 
     /// <summary>Whether the trial of a state needs a scratch copy.</summary>
     public static bool Writes(TableState state, int version) => state.Jobs.Any(job => job.IsStep)
@@ -52,14 +52,21 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
             yield return progress;
         }
 
-        foreach (var progress in RunJobs(scratch))
+        _first = _state.Binding.Catalog.CompleteVersion;
+        if (Enter(scratch, tables => Request(tables, new ActivationRequest(version, IsRehearsal: false).Write())))
+            yield return "activating the version";
+        var surveys = release.Migrations.All
+            .Where(one => one.Version > _state.Binding.Catalog.CompleteVersion
+                && one.Version <= _state.Binding.Catalog.Version)
+            .Select(one => (Migration: one, Survey: new MigrationSurvey(one, _state))).ToList();
+        foreach (var progress in surveys.SelectMany(one => Survey(one.Survey, scratch)).Concat(RunJobs(scratch))
+            .Concat(surveys.SelectMany(one => Compare(one.Migration, one.Survey, scratch))))
             yield return progress;
+
         // A migration has read each row of its sources, and has checked each row that it has written.
         var unchanged = _state.Binding.Catalog.Tables
             .Where(table => _state.Binding.Catalog.MigrationOf(table.Name) <= _first).ToList();
-        foreach (var progress in Check(
-            unchanged.SelectMany(table => new RowTransaction(scratch.View).WithPrefix(TableHead.Data, table.Prefix)),
-            head.Rows.Bytes))
+        foreach (var progress in Check(unchanged.SelectMany(table => RowsIn(scratch, table)), head.Rows.Bytes))
             yield return progress;
 
         IEnumerable<Row> Rest()
@@ -90,11 +97,39 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
             list.Add(finding);
     }
 
+    private static IEnumerable<Row> RowsIn(ScratchRows<TableHead> scratch, StoredTable table) =>
+        new RowTransaction(scratch.View).WithPrefix(TableHead.Data, table.Prefix);
+
+    private (long Rows, long Bytes) SizeOf(ScratchRows<TableHead> scratch, StoredTable table) =>
+        new TableTransaction(new(scratch.View), _state).SizeOf(table);
+
+    private IEnumerable<string> Survey(MigrationSurvey survey, ScratchRows<TableHead> scratch) => InSteps(
+        RowsIn(scratch, survey.Source.Stored), $"reading {survey.Source.Stored.Name}",
+        SizeOf(scratch, survey.Source.Stored).Bytes, row =>
+        {
+            if (survey.Old(row) is { } problem)
+                Note(_warnings, problem);
+        });
+
+    /// <summary>After a failure, the new tables lack rows anyway.</summary>
+    private IEnumerable<string> Compare(Migration migration, MigrationSurvey survey, ScratchRows<TableHead> scratch)
+    {
+        if (_failures.Count > 0)
+            yield break;
+        var targets = Array.ConvertAll(migration.Targets, table => _state.Binding[table.Name]);
+        foreach (var progress in targets.SelectMany(table => InSteps(
+            RowsIn(scratch, table.Stored).TakeWhile(_ => survey.MissesValues), $"comparing {table.Stored.Name}",
+            SizeOf(scratch, table.Stored).Bytes, row => survey.New(table, row))))
+            yield return progress;
+        var newRows = targets.Sum(table => SizeOf(scratch, table.Stored).Rows);
+        if (survey.Failure(newRows) is { } failure)
+            Note(_failures, failure);
+        foreach (var loss in survey.Losses(newRows))
+            Note(_losses, loss);
+    }
+
     private IEnumerable<string> RunJobs(ScratchRows<TableHead> scratch)
     {
-        _first = _state.Binding.Catalog.CompleteVersion;
-        if (Enter(scratch, tables => Request(tables, new ActivationRequest(version, IsRehearsal: false).Write())))
-            yield return "activating the version";
         while (_failures.Count < TrialReport.MaxRows && _state.Jobs.Any(job => job.IsStep))
         {
             if (!Enter(scratch, Step))
@@ -103,8 +138,8 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
                 yield return FormattableString.Invariant($"{job}: {job.RowsDone} of {RowsOf(job)} rows");
         }
 
-        long RowsOf(TableJob job) => new TableTransaction(new(scratch.View), _state)
-            .SizeOf(_state.Binding.Catalog.Tables.First(table => table.Id == job.Id)).Rows;
+        long RowsOf(TableJob job) =>
+            SizeOf(scratch, _state.Binding.Catalog.Tables.First(table => table.Id == job.Id)).Rows;
     }
 
     /// <summary>Takes one step of a job. A fill may search by an index, so builds run too.</summary>

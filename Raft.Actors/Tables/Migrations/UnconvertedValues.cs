@@ -23,17 +23,17 @@ internal static class UnconvertedValues
     /// <param name="merged">The row with the stored values.</param>
     /// <param name="plain">The row without them.</param>
     /// <param name="fits">Whether a row is acceptable.</param>
-    /// <param name="keepsLists">Whether a collection stays merged although it does not fit, to refuse the row.</param>
+    /// <param name="keepsLists">Whether a list of records stays merged although it does not fit, to refuse it.</param>
     public static ReadOnlyMemory<byte> MostOf(
         JsonElement merged, JsonElement plain, Func<ReadOnlyMemory<byte>, bool> fits, bool keepsLists)
     {
         if (StoredJson.Write(to => StoredJson.Copy(to, merged)) is var whole && fits(whole))
             return whole;
-        var (kept, differing) = (new HashSet<string>(), new Dictionary<string, JsonValueKind>());
+        var (kept, differing) = (new HashSet<string>(), new Dictionary<string, JsonElement>());
         Mixed();
-        foreach (var (path, kind) in differing.ToList())
+        foreach (var (path, value) in differing.ToList())
         {
-            if (kept.Add(path) && !fits(Mixed()) && !(keepsLists && kind == JsonValueKind.Array))
+            if (kept.Add(path) && !fits(Mixed()) && !(keepsLists && HasRecords(value)))
                 kept.Remove(path);
         }
 
@@ -47,7 +47,7 @@ internal static class UnconvertedValues
                 || !NamesOf(old).SequenceEqual(NamesOf(next)))
             {
                 if (!StoredJson.AreEqual(old, next))
-                    differing[path] = old.ValueKind;
+                    differing[path] = old;
                 StoredJson.Copy(to, kept.Contains(path) ? old : next);
                 return;
             }
@@ -110,9 +110,15 @@ internal static class UnconvertedValues
         }
 
         to.WriteEndArray();
-        return stored.Length == seen.Length && !(hasNew && unused.Any(same =>
-            same.Value.Any(left => !StoredJson.AreEqual(left, JsonElement.Parse(same.Key)))));
+        return !stored.Any(IsOrHasRecord) || (stored.Length == seen.Length && !(hasNew && unused.Any(same =>
+            same.Value.Any(left => !StoredJson.AreEqual(left, JsonElement.Parse(same.Key))))));
     }
+
+    /// <summary>Only a record can hide a value from handlers, so any other list counts as one value.</summary>
+    private static bool HasRecords(JsonElement list) =>
+        list.ValueKind == JsonValueKind.Array && list.EnumerateArray().Any(IsOrHasRecord);
+
+    private static bool IsOrHasRecord(JsonElement item) => item.ValueKind == JsonValueKind.Object || HasRecords(item);
 
     private static IEnumerable<string> NamesOf(JsonElement record) => record.EnumerateObject().Select(one => one.Name);
 }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Tables.Rows;
 
 namespace Raft.Specs.Pure.Tables;
@@ -241,6 +242,14 @@ public abstract class TableBench : ILeaderInputs
 
     private protected void Activate(int version = 2) =>
         Commit(new ActivationRequest(version, IsRehearsal: false).Write());
+
+    private protected TrialReport Try(int version = 2)
+    {
+        var trial = Engine.TrialOf(version, MaxCommandBytes);
+        RowImage<TableHead>.Read(
+            new MemoryStream(Image()), image => _ = trial.Run(image.Head, image.Rows, null).Count());
+        return trial.Result;
+    }
 
     private protected void Tick() => Commit(new MachineEntry(EntryCause.Tick).Write());
 

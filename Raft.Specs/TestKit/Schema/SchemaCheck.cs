@@ -15,7 +15,7 @@ internal static class SchemaCheck
     public static List<TableCatalog> After(List<TableCatalog> stored, TableEngine release)
     {
         var schema = WithoutQueries(release.Schema);
-        if (stored is [.., var last] && (last.Version > schema.Newest || last.Version < schema.Oldest))
+        if (stored is [.., var last])
             Declare(last, schema);
         var stages = new List<TableCatalog>();
         var first = Math.Max(schema.Oldest, stored.FirstOrDefault()?.Version ?? 0);
@@ -28,7 +28,12 @@ internal static class SchemaCheck
                 schema));
         }
 
-        return stages;
+        // The file cannot know which commits are deployed together, and beside a new name a node would ask for it.
+        return stages.SelectMany(stage => CatalogMerge.Unexplained(stage, schema)).FirstOrDefault() is { } lacking
+            ? throw new RaftCatalogException(
+                $"'{lacking}' is stored, and this release lacks it. Write Unrelated(\"{lacking}\") in the constructor, "
+                + "or erase it with Drop. If you are reverting a commit, revert the schema file too.")
+            : stages;
     }
 
     // No query is stored, and a catalog accepts any change of one.

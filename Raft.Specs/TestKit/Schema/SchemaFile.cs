@@ -54,7 +54,12 @@ internal static class SchemaFile
     public static IEnumerable<string> Write(IReadOnlyList<TableCatalog> stages)
     {
         var steps = stages[^1].Steps.Select(step => new SchemaLine(
-            $"{step.Kind}", $"{step.Version}", [("path", SchemaLine.JsonOf(step.Path))], []));
+            $"{step.Kind}", $"{step.Version}",
+            [
+                ("path", SchemaLine.JsonOf(step.Path)),
+                .. step.Changes.IsEmpty ? [] : new[] { ("changes", SchemaLine.JsonOf(step.Changes)) },
+            ],
+            []));
         List<SchemaLine> lines = [new(Steps, $"{stages[^1].Version}", [], [.. steps]), .. LinesOf(stages[^1])];
         foreach (var (earlier, later) in stages.Zip(stages.Skip(1)).Reverse())
         {
@@ -79,7 +84,10 @@ internal static class SchemaFile
         {
             var head = all.Single(line => line.Name == Steps);
             var steps = head.Below.Select(line =>
-                new TableStep(NumberIn(line), Enum.Parse<StepKind>(line.Name), line.Get("path", ""))).ToList();
+                new TableStep(NumberIn(line), Enum.Parse<StepKind>(line.Name), line.Get("path", ""))
+                {
+                    Changes = [.. line.Get<string[]>("changes", []).Where(change => change is [_, ..])],
+                }).ToList();
             var (version, lines) = (NumberIn(head), all.Where(line => line.Name is not (Steps or Before)).ToList());
             List<TableCatalog> stages = [CatalogOf(version, lines, steps)];
             for (; all.SingleOrDefault(line => line.Name == Before && NumberIn(line) == version) is { } old; version--)

@@ -67,7 +67,9 @@ internal sealed record SchemaLine(
         catch (Exception wrong) when (wrong is JsonException or FormatException or InvalidOperationException)
         {
             throw Wrong(index, line.StartsWith("<<<<<<<", StringComparison.Ordinal)
-                ? "it has a conflict of a merge. Keep the lines of both sides"
+                ? "it has a conflict of a merge. Keep the lines of both sides. But if both have added the same "
+                    + "version, keep only the side that is deployed first, give the other the next version in your "
+                    + "code, and accept that"
                 : "it is not of the form name: type key=value");
         }
     }

@@ -74,7 +74,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 throw new CommandFailedException(
                     $"the dry run{(shard ? $" of {group.Group}" : "")} has failed, and has changed nothing:"
                     + TrialReport.Listed(failures));
-            warnings.AddRange(report?.Warnings.Select(row => shard ? $"{group.Group}: {row}" : row) ?? []);
+            warnings.AddRange(
+                report?.Warnings.Concat(report.Losses).Select(row => shard ? $"{group.Group}: {row}" : row) ?? []);
         }
 
         return warnings;

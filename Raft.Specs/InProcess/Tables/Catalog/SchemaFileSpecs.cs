@@ -50,14 +50,15 @@ public sealed class SchemaFileSpecs : IDisposable
     }
 
     [Fact]
-    public void A_sound_change_fails_until_it_is_accepted_and_a_rollback_passes()
+    public void A_sound_change_fails_until_it_is_accepted_and_a_removal_needs_its_line()
     {
         Assert.Matches("RAFT_SCHEMA=accept(.|\n)*\\+ +Vat: Int32", Refusal(Of<Added>()));
 
         Accept(Of<Added>());
 
         Compare(Of<Added>());
-        Compare(Of<First>());
+        Assert.Contains("Write Unrelated(\"items.Vat\")", Refusal(Of<First>()));
+        Compare(Of<First>((release, _) => release.Lacks("items.Vat")));
     }
 
     [Fact]
@@ -86,7 +87,7 @@ public sealed class SchemaFileSpecs : IDisposable
         Accept(Migrating<First, Decimals>());
         Compare(Migrating<First, Decimals>());
 
-        Assert.Contains("'items.Cents' is stored", Refusal(Migrating<Decimals, Decimals>()));
+        Assert.Contains("give it the version 3", Refusal(Migrating<Decimals, Decimals>()));
         Assert.Contains("If no group has activated version 2 yet", Refusal(Migrating<First, First>()));
         Assert.Contains("Version 2 is active", Refusal(Of<Decimals>()));
         Accept(Of<Decimals>((release, _) => release.Follows(2)));

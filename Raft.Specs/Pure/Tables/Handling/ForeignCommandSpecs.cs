@@ -30,6 +30,24 @@ public sealed class ForeignCommandSpecs : TableBench
     }
 
     [Fact]
+    public void Neither_does_it_while_a_migration_stores_the_row_as_another_record()
+    {
+        DeployNew();
+        Send(new Save<Patient>(1, Ana with { Lines = [] }));
+        Send(new Save<Patient>(2, new("Ben", [])));
+        Deploy<Patient>((release, patients) =>
+        {
+            release.On((Save<Patient> save) => Set(patients, save.Key, save.Row));
+            release.Migrates(
+                patients, (PatientV1 old) => new Patient(old.Name.Trim(), old.Lines, old.Allergy),
+                one => new PatientV1(one.Name, one.Lines, one.Allergy));
+        });
+
+        Assert.Contains("items.Allergy", NeedsUpgrade(() => Send(new Save<OldPatient>(1, new("Anna", [])))));
+        Assert.Equal(2, Send(new Save<OldPatient>(2, new("Benno", []))));
+    }
+
+    [Fact]
     public void It_can_create_a_row_replace_one_that_has_only_defaults_and_add_an_item()
     {
         var patients = DeployNew();
@@ -119,6 +137,8 @@ public sealed class ForeignCommandSpecs : TableBench
     private sealed record OldPatient(string Name, RaftList<OldLine> Lines);
 
     private sealed record Patient(string Name, RaftList<Line> Lines, string? Allergy = null);
+
+    private sealed record PatientV1(string Name, RaftList<Line> Lines, string? Allergy = null);
 
     [RaftType("save")]
     private sealed record Save<TRow>(int Key, TRow Row) : IRaftCommand<int>;

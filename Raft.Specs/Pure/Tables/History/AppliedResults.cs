@@ -16,6 +16,9 @@ internal sealed record AppliedResult(
     AppliedResult? Before, long Position, long UtcMs, ulong Hash, TableCatalog Catalog,
     ImmutableDictionary<string, TableRow> Rows, List<string> Written)
 {
+    /// <summary>The names of those that it has removed although they did not exist.</summary>
+    public List<string> Missed { get; init; } = [];
+
     /// <summary>This result and all before it, the latest first.</summary>
     public IEnumerable<AppliedResult> Past
     {
@@ -53,15 +56,14 @@ internal sealed class AppliedResults
         if (_all.ContainsKey(position))
             return;
         var (before, written) = (_all[result.Previous], new List<string>());
-        var next = before with { Before = before, Position = position, Hash = hash, Written = written };
+        var next = before with { Before = before, Position = position, Hash = hash, Written = written, Missed = [] };
         if (result.Rows.FirstOrDefault(row => MetaRows.KindOf(row) == MetaKind.Catalog) is { } catalog)
             next = next with { Catalog = TableCatalog.Read(catalog.Value) };
         foreach (var row in result.Rows.Where(row => row.Table == TableHead.Data))
         {
             var name = Convert.ToHexString(row.Name.Span);
-            if (TypedBytes.NameIn(result.Cause.Command) == "work" && next.TableOf(name) is not null
-                && (!row.IsDeleted || next.Rows.ContainsKey(name)))
-                written.Add(name);
+            if (TypedBytes.NameIn(result.Cause.Command) == "work" && next.TableOf(name) is not null)
+                (!row.IsDeleted || next.Rows.ContainsKey(name) ? written : next.Missed).Add(name);
             next = next with
             {
                 Rows = row.IsDeleted ? next.Rows.Remove(name) : next.Rows.SetItem(name, TableRow.Of(row)),

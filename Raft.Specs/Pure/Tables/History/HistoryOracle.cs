@@ -150,8 +150,8 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
                 rows = rows.RemoveRange(result.Written)
                     .AddRange(result.Before!.Rows.Where(row => result.Written.Contains(row.Key)));
             }
-            else
-                stays.UnionWith(result.Written);
+            else if (isChosen || !IsChosen(result.Position))
+                stays.UnionWith(result.Written.Concat(result.Missed));
         }
 
         var steps = folder.Undo(shard, since, command => IsChosen(command.Position));

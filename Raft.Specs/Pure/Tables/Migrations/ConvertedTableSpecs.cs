@@ -63,6 +63,18 @@ public sealed class ConvertedTableSpecs : TableBench
     }
 
     [Fact]
+    public void So_does_one_that_the_old_record_holds_only_until_it_is_stored()
+    {
+        // A string that is read is another object, as a local time that is read has lost its hidden flag.
+        var inMemory = new string('x', 1);
+        var orders = Deploy<Order>((release, table) => release.Migrates(
+            table, (OrderV1 old) => new Order(old.Customer, ReferenceEquals(old.Note, inMemory) ? 1 : 2),
+            order => new OrderV1(order.Customer, 0, inMemory)));
+
+        Assert.Contains("OrderV1 cannot hold", NeedsUpgrade(() => Do(() => orders.Set(11, new("c1", 1)))));
+    }
+
+    [Fact]
     public void A_search_by_a_shared_index_goes_on_and_one_by_a_changed_property_waits()
     {
         var orders = DeployNew();
@@ -280,13 +292,45 @@ public sealed class ConvertedTableSpecs : TableBench
     {
         Deploy<Extended>();
         DeployNew();
-        Assert.Contains("or write Drop(2, \"items.Extra\")", Fails(() => Activate()));
+        Assert.Contains("Or write Drop(2, \"items.Extra\")", Fails(() => Activate()));
 
         var orders = DeployNew(more: release => release.Drops("items.Extra"));
         Activate();
         FinishChores();
 
         Assert.Equal(3, Read(() => orders[2].Amount));
+    }
+
+    [Fact]
+    public void A_later_migration_with_the_same_version_is_refused_and_the_first_line_can_stay()
+    {
+        DeployNew();
+        Activate();
+        FinishChores();
+        Deploy<Noted>((release, orders) => release.Migrates(orders, (OrderV1 _) => default!, _ => default!));
+        Assert.Null(Engine.Mismatch);
+
+        Deploy<Noted>((release, orders) => release.Migrates(orders, (Noted old) => old, order => order));
+
+        Assert.EndsWith("would never run. Write Succeeds(2), and give it the version 3.", Engine.Mismatch);
+    }
+
+    [Theory]
+    [InlineData("vip b2b", "b2b")]
+    [InlineData("x x", "x y")]
+    public void A_list_of_single_values_can_change_although_the_migration_sorts_it_or_drops_duplicates(
+        string stored, string next)
+    {
+        RaftTable<int, ImmutableArray<string>> old = null!;
+        RaftTable<int, RaftSet<string>> tags = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, ImmutableArray<string>>("tags"));
+        Do(() => old.Set(1, [.. stored.Split(' ')]));
+        Deploy<OrderV1>((release, _) => release.Migrates<int, ImmutableArray<string>, RaftSet<string>>(
+            tags = release.Has<int, RaftSet<string>>("tags"), list => [.. list], set => [.. set]));
+
+        Do(() => tags.Set(1, [.. next.Split(' ')]));
+
+        Assert.Equal(next, Read(() => string.Join(' ', tags[1])));
     }
 
     [Fact]
@@ -336,6 +380,9 @@ public sealed class ConvertedTableSpecs : TableBench
     private sealed record Card(string First, string Last, string Fax);
 
     private sealed record Person(Card Card, int Age);
+
+    private sealed record Noted(
+        [RaftIndex] string Customer, [RaftIndex(Unique = true)] decimal Amount, string? Note = null);
 
     private sealed record Extended([RaftIndex] string Customer, int Cents, string Note, int Extra = 0);
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 
 namespace Raft.Specs.Pure.Tables.Migrations;
 
@@ -181,14 +180,6 @@ public sealed class CopiedTableSpecs : TableBench
         Assert.Collection(
             report.Warnings, row => Assert.Matches("^In items at 3, .*null", row),
             row => Assert.Matches("^In items at 4, .*does not know items.Color.Green", row));
-    }
-
-    private TrialReport Try(int version = 2)
-    {
-        var trial = Engine.TrialOf(version, MaxCommandBytes);
-        RowImage<TableHead>.Read(
-            new MemoryStream(Image()), image => _ = trial.Run(image.Head, image.Rows, null).Count());
-        return trial.Result;
     }
 
     private RaftTable<int, Item> DeployOld() =>

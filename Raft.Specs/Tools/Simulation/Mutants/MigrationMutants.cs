@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Tables.Catalog;
+using Raft.Specs.Pure.Tables.Handling;
 using Raft.Specs.Pure.Tables.Migrations;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -12,7 +13,15 @@ internal static class MigrationMutants
     public static readonly IReadOnlyList<Mutant> All =
     [
         new("migrations: a value is rounded", nameof(RowConverter),
-            "StoredJson.AreEqual(wanted, JsonOf(Convert(old), _table))", "old != row") { Spec = Simulated },
+            "isWhole && Gives(old)", "isWhole") { Spec = Simulated },
+        new("migrations: the round trip is checked in memory", nameof(RowConverter),
+            "Parse(Format.WriteValue(old, Former.RowType, refusesNull: false))", "old") { Spec = Converted },
+        new("migrations: a used version is skipped", nameof(CatalogMerge),
+            "step.Version <= _catalog.CompleteVersion", "step.Version < 0") { Spec = Converted },
+        new("migrations: a forgotten property passes the dry run", nameof(MigrationSurvey),
+            "_valued.Count > 0", "_valued.Count < 0") { Spec = nameof(MigrationSurveySpecs) },
+        new("migrations: an older sender erases a value before the switch", nameof(ForeignCommand),
+            "version <= tables.Catalog.CompleteVersion", "version > 0") { Spec = nameof(ForeignCommandSpecs) },
         new("migrations: back discards a value of the old release", nameof(RowConverter),
             "|| before.Equals(seen)", "|| before.Equals(before)") { Spec = Simulated },
         new("migrations: a search uses the old values", nameof(RowConverter),
