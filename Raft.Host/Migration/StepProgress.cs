@@ -22,6 +22,6 @@ internal sealed class StepProgress(Action<string> report, long leastBytes = 16 <
         if (_done - _reported < Math.Max(leastBytes, _total / Lines))
             return;
         _reported = _done;
-        report($"{_step}: {_done >> 20} of {_total >> 20} MiB");
+        report($"{_step}: {Math.Min(_done, _total) >> 20} of {_total >> 20} MiB");
     }
 }

@@ -105,7 +105,14 @@ public sealed record ReadLog(long From, int Count) : IClientRequest<LogPage>
 /// <summary>An entry in a history.</summary>
 /// <param name="History">The name of the history, or 0 for no entry at all.</param>
 /// <param name="Index">Its index.</param>
-internal readonly record struct LogCursor(long History, long Index);
+internal readonly record struct LogCursor(long History, long Index)
+{
+    /// <summary>A checksum of that entry, or 0 if it is not known. It is not sent.</summary>
+    public uint Check { get; init; }
+
+    /// <summary>Whether it was read from a folder, and nothing has shown yet that the group has that entry.</summary>
+    public bool IsUnconfirmed { get; init; }
+}
 
 /// <summary>What a node tells a log backup beside its entries, as of the <see cref="LogPage.LastIndex"/>.</summary>
 /// <param name="History">The name of its history.</param>

@@ -102,9 +102,14 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
         }
 
         _schedule.CanWrite = serves && _knowsFolder && participants.MissingShards().Count == 0;
-        _log?.Schedule.CanWrite = _schedule.CanWrite;
+
+        // A full backup needs all shards, but the log of the others must go on while the first one is down.
+        var other = serves || _log is null ? null : participants.OtherLeader;
+        _log?.Schedule.CanWrite = _schedule.CanWrite || other is not null;
         if (serves && _knowsFolder)
             BeginWhatIsDue();
+        else
+            BeginLog(other);
 
         _schedule.BeginRound(Now);
         _log?.Schedule.BeginRound(Now);
@@ -120,7 +125,13 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
         var (time, leader) = (group.Time.GetUtcNow(), participants.Leader);
         if (_schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), leader, _log?.NeedsBackup == true))
             _ = Write(time, Self);
-        if (_log?.Schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), leader) == true)
+        BeginLog(leader is { } node ? (group, node) : null);
+    }
+
+    private void BeginLog((RaftGroup Shard, NodeId Node)? leader)
+    {
+        var time = group.Time.GetUtcNow();
+        if (_log?.Schedule.TryBegin(Now, time.ToUnixTimeMilliseconds(), leader?.Node) == true)
             _ = _log.Write(leader!.Value, time, _stop.Token);
     }
 

@@ -19,7 +19,10 @@ internal sealed class BackupDestination(RaftGroup group)
 
     /// <summary>The folder. For a target it is the one in which a file waits. The store's files name no group.</summary>
     public BackupFolder Folder =>
-        new(_settings.Folder ?? Path.GetTempPath(), _settings.Keep, _set?.Name ?? group.Judge.Group);
+        new(_settings.Folder ?? Path.GetTempPath(), _settings.Keep, _set?.Name ?? group.Judge.Group)
+        {
+            Every = _settings.HasLog ? _settings.Every : default,
+        };
 
     /// <summary>This process's node of each shard, or null where it has none.</summary>
     public IEnumerable<RaftGroup?> Shards => _set is null ? [group]
@@ -29,9 +32,10 @@ internal sealed class BackupDestination(RaftGroup group)
 
     /// <summary>Runs the writing of one file within its time limit. Returns its result, or why it has failed.</summary>
     public async Task<(T? Result, string? Failure)> Try<T>(
-        Func<CancellationToken, Task<T>> write, CancellationToken stop)
+        Func<CancellationToken, Task<T>> write, CancellationToken stop, TimeSpan? patience = null)
     {
-        using var late = new CancellationTokenSource(_settings.Timeout, group.Time);
+        var isShorter = patience < _settings.Timeout;
+        using var late = new CancellationTokenSource(isShorter ? patience!.Value : _settings.Timeout, group.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {
@@ -40,8 +44,8 @@ internal sealed class BackupDestination(RaftGroup group)
         }
         catch (Exception failure)
         {
-            return (
-                default, late.IsCancellationRequested ? "it has not ended within raft.backup.timeout" : failure.Message);
+            var within = isShorter ? $"{patience!.Value.TotalSeconds:0} s" : "raft.backup.timeout";
+            return (default, late.IsCancellationRequested ? $"it has not ended within {within}" : failure.Message);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
 
     private readonly string _label = group is null ? "" : $"-{group}";
 
+    /// <summary>See <see cref="BackupRotation.Obsolete"/>.</summary>
+    public TimeSpan Every { get; init; }
+
     /// <summary>The path of a new backup or log file. This creates the folder.</summary>
     public string Next(DateTimeOffset now, string extension = Extension)
     {
@@ -33,7 +36,7 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
         if (Read(newest) is not { } latest)
             return 0;
         var all = Backups().ToList();
-        var obsolete = BackupRotation.Obsolete(latest, all, keep).ToList();
+        var obsolete = BackupRotation.Obsolete(latest, all, keep, Every).ToList();
         obsolete.ForEach(backup => File.Delete(Path.Combine(path, backup.Name)));
         foreach (var log in BackupRotation.ObsoleteLogs(latest, [.. all.Except(obsolete)], keep, Logs()))
             File.Delete(Path.Combine(path, log));
@@ -64,6 +67,12 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     public string? LastPath() => Directory.Exists(path)
         ? Directory.EnumerateFiles(path, Start + _label + Extension).Max(StringComparer.Ordinal)
         : null;
+
+    /// <summary>The number of log files whose names are later than that of a backup, or of all.</summary>
+    public int CountLogsAfter(string? backup) => Directory.Exists(path)
+        ? Directory.EnumerateFiles(path, Start + _label + LogFile.Extension)
+            .Count(file => string.CompareOrdinal(file, backup) > 0)
+        : 0;
 
     /// <summary>How far the log backup in this folder has come.</summary>
     public LogEnds EndsOfLog(int shards) => Directory.Exists(path)

@@ -17,6 +17,9 @@ internal abstract class BackupParticipants
     /// <summary>The leader of that group, or null.</summary>
     public abstract NodeId? Leader { get; }
 
+    /// <summary>While that group does not serve: the first shard that does, with its leader; or null.</summary>
+    public virtual (RaftGroup Shard, NodeId Node)? OtherLeader => null;
+
     /// <summary>What tells the backups of that group from those of an earlier history.</summary>
     public abstract (long? Id, long? Epoch) History { get; }
 
@@ -66,6 +69,13 @@ internal abstract class BackupParticipants
         public override bool IsServed => first.PlacedShard?.IsServed == true;
 
         public override NodeId? Leader => first.PlacedShard?.Leader ?? first.Link.Role.Now?.Leader;
+
+        public override (RaftGroup Shard, NodeId Node)? OtherLeader => (
+            from place in ShardPlace.All(first.Link.Shard!.Name, first.Link.Shard.Count).Skip(1)
+            let shard = RaftGroups.Get(first.System).Latest(place.Group)
+            let leader = shard?.PlacedShard is { IsServed: true } view ? view.Leader : null
+            where leader is not null
+            select ((RaftGroup, NodeId)?)(shard, leader.Value)).FirstOrDefault();
 
         public override (long? Id, long? Epoch) History =>
             first.PlacedShard?.Entry is { } entry ? (entry.History, entry.Members.Epoch) : OwnHistory(first);

@@ -33,12 +33,21 @@ internal static class BackupRotation
     /// <param name="newest">The backup that has just been verified and stored.</param>
     /// <param name="all">The backups in its folder.</param>
     /// <param name="keep">How many stay, including the new one.</param>
-    public static IEnumerable<BackupFile> Obsolete(BackupFile newest, IEnumerable<BackupFile> all, int keep)
+    /// <param name="every">
+    /// The schedule's interval if it has a log backup. Each gap in that causes an extra backup, which then replaces the
+    /// one before it. Otherwise a runaway job would soon rotate away all that is from before it.
+    /// </param>
+    public static IEnumerable<BackupFile> Obsolete(
+        BackupFile newest, IEnumerable<BackupFile> all, int keep, TimeSpan every = default)
     {
         var earlier = LatestFirst(all.Where(
             backup => backup.Name != newest.Name && HaveOneHistory(newest, backup) && IsLater(newest, backup)));
         var sound = newest.IsSuspect ? earlier.Find(backup => !backup.IsSuspect) : null;
-        return earlier.Skip(keep - 1).Where(backup => backup != sound);
+        var isExtra = earlier.ElementAtOrDefault(keep - 1)?.Records[0].TakenMs is > 0 and var oldestMs
+            && newest.Records[0].TakenMs - oldestMs is > 0 and var ageMs
+            && ageMs < (keep - 0.5) * every.TotalMilliseconds;
+        return (isExtra ? earlier.Take(1).Concat(earlier.Skip(keep)) : earlier.Skip(keep - 1))
+            .Where(backup => backup != sound);
     }
 
     /// <summary>
@@ -63,9 +72,12 @@ internal static class BackupRotation
                 .Concat(earlier.Where(other => HaveOneHistory(record, other))).Min(one => one.Snapshot.Index),
         }).ToList();
         return from log in logs
-               where string.CompareOrdinal(log.Name, oldestName) < 0 && log.File.Sections.All(section =>
+               where log.File.Sections.All(section =>
                    oldest.ElementAtOrDefault(section.Shard) is var first && section.History == first.History
                    && section.Last <= first.Index)
+               // A name has the time of a clock that may have been wrong, so it decides only if no entry does.
+               where log.File.Sections.Any(section => section.Last < oldest[section.Shard].Index)
+                   || string.CompareOrdinal(log.Name, oldestName) < 0
                select log.Name;
     }
 

@@ -79,6 +79,9 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every, string what = 
         return true;
     }
 
+    /// <summary>How long the present try has taken so far.</summary>
+    public TimeSpan WritingFor(TimeSpan now) => now - _writing!.At;
+
     /// <param name="now">The time.</param>
     /// <param name="undeleted">Why the old backups could not be deleted, or null.</param>
     public void Succeeded(TimeSpan now, string? undeleted = null)

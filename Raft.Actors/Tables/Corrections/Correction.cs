@@ -43,6 +43,12 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     /// <summary>Text for the reader. Two lines that differ only in it are different corrections.</summary>
     public string? Note { get; init; }
 
+    /// <summary>
+    /// The <see cref="RaftOnceAttribute"/> receipt of the command that it takes back, which goes with that command's
+    /// rows; or empty. Otherwise a repeated request would succeed and store nothing. See <see cref="Receipts.NameIn"/>.
+    /// </summary>
+    public ReadOnlyMemory<byte> Receipt { get; init; }
+
     /// <summary>The history of a backup, as lines and a node's status name it; null if it has stored none.</summary>
     public static string? HistoryOf(LedgerSnapshot backup) => BackupOrigin.Of(backup).History;
 
@@ -85,6 +91,8 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
             to.WriteNumber("version", version);
         if (Note is not null)
             to.WriteString("note", Note);
+        if (!Receipt.IsEmpty)
+            to.WriteBase64String("receipt", Receipt.Span);
         to.WriteStartArray("rows");
         foreach (var row in Rows)
         {
@@ -118,7 +126,7 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
 
     public static Correction Read(JsonElement line)
     {
-        CheckFields(line, "a correction", "shard", "routingKey", "history", "version", "note", "rows");
+        CheckFields(line, "a correction", "shard", "routingKey", "history", "version", "note", "receipt", "rows");
         if (Field(line, "rows") is not { ValueKind: JsonValueKind.Array } rows || rows.GetArrayLength() == 0)
             throw new FormatException("""it needs "rows":[{"table":…,"key":…,"before":…,"after":…}]""");
         return new([.. rows.EnumerateArray().Select(ReadRow)])
@@ -128,6 +136,9 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
             History = Text(line, "history"),
             Version = Number(line, "version"),
             Note = Text(line, "note"),
+            Receipt = Text(line, "receipt") is null ? default
+                : line.GetProperty("receipt").TryGetBytesFromBase64(out var name) ? name
+                : throw new FormatException("\"receipt\" must stay as raft undo has written it"),
         };
     }
 

@@ -68,7 +68,9 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         if (line.History is not null && !line.History.Equals(history, StringComparison.OrdinalIgnoreCase))
             throw new FormatException(
                 $"it is for the history {Correction.Quote(line.History)}, and the rows here have {history ?? "none"}. "
-                + "It was written for another group or shard, or before a restore. Write it again from a new export");
+                + "It was written for another group or shard, or before a restore. Write it again from a new export. "
+                + "To undo a command from before a restore, replace the history in the file, and read the dry run: "
+                + "only the values in \"before\" then protect the writes since that restore");
     }
 
     /// <summary>A step can keep the names and the types of a table, and still change what its values mean.</summary>

@@ -133,6 +133,7 @@ internal sealed class Corrector(
                 row.Access.Set(row.Key, row.Value);
         }
 
+        Receipts.Remove(tables.Rows, _request.Lines[0].Receipt);
         receipt.Keep(default);
         tables.CheckSize(more: 1024);           // the name and the reply
         TableGrowth.Check(tables, savepoint, PendingWork.Empty with { Touched = [] });

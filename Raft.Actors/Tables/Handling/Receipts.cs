@@ -57,10 +57,24 @@ internal sealed class Receipts(
     {
         foreach (var row in Expired(rows, clockMs).Take(MaxRemoved).TakeWhile(_ => rows.Changes.Bytes < maxBytes))
         {
-            rows.Delete(row);
-            rows.Put(Row.Key(TableHead.Receipts, row.Name[EndingAt(EndOf(row)).Length..]));
+            Remove(rows, row);
             rows.Put(MetaRows.Key(MetaKind.Expired).With(row.Value));
         }
+    }
+
+    /// <summary>
+    /// Names the receipt that a result has stored, or is empty. The name has the receipt's end, so it means no later
+    /// one for the same key.
+    /// </summary>
+    public static ReadOnlyMemory<byte> NameIn(Row[] result) => Array.Find(result, row =>
+            row.Table.Number == TableHead.Receipts.Number && row is { IsDeleted: false, Name.Span: [ByEnd, ..] })
+        ?.Name ?? default;
+
+    /// <summary>Removes the receipt with such a name, if there is one.</summary>
+    public static void Remove(RowTransaction rows, ReadOnlyMemory<byte> name)
+    {
+        if (name.Span is [ByEnd, ..] && rows.Find(Row.Key(TableHead.Receipts, name)) is { } second)
+            Remove(rows, second);
     }
 
     /// <summary>Whether the key has been used, and its time has not ended.</summary>
@@ -112,6 +126,12 @@ internal sealed class Receipts(
             JsonMarshal.GetRawUtf8Value(key) is var text && (text is [_, _] || text.SequenceEqual(EmptyGuid)),
         var other => other == JsonValueKind.Null,
     };
+
+    private static void Remove(RowTransaction rows, Row second)
+    {
+        rows.Delete(second);
+        rows.Put(Row.Key(TableHead.Receipts, second.Name[EndingAt(EndOf(second)).Length..]));
+    }
 
     private static long EndOf(Row either) => new CompactReader(either.Value).Number();
 

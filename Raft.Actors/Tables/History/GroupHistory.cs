@@ -38,7 +38,7 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
 
     /// <summary>The latest of those, as a part of a sentence.</summary>
     public string TimesInWords => Shards.Count == 0 ? "nothing, because it has no full backup yet"
-        : Times is not [_, ..] times ? "no time, only positions and latest"
+        : Times is not [_, ..] times ? "no time, at most positions and latest"
         : (times.Count > MostShownRanges ? "… and " : "") + string.Join(
             " and ", times.TakeLast(MostShownRanges)
                 .Select(range => $"{RestorePoint.TextOf(range.FromMs)} to {RestorePoint.TextOf(range.ToMs)}"));

@@ -33,6 +33,12 @@ internal sealed record LogSection(int Shard, long History, long After, long Last
 
     /// <summary>The hash of a node's rows after the last entry, or null.</summary>
     public ulong? StateHash { get; init; }
+
+    /// <summary>
+    /// The <see cref="LogFile.CheckOf"/> the entry at <see cref="Last"/>, or 0. If all data folders are put back to
+    /// earlier copies, the history keeps its name, and gets other entries at the same indexes.
+    /// </summary>
+    public uint Check { get; init; }
 }
 
 /// <summary>
@@ -88,6 +94,9 @@ internal sealed record LogFile(string Name, int Shards, ImmutableArray<LogSectio
         ? MachineEntry.Read(ResultFrame.CauseOf(entry.Payload)).Stamp?.UtcMs ?? 0
         : null;
 
+    /// <summary>A checksum of an entry, which is never 0.</summary>
+    public static uint CheckOf(LogEntry entry) => Math.Max(1, Crc32C.Of(entry.Payload.Span) ^ (uint)entry.Term);
+
     /// <summary>Appends consecutive entries to a file.</summary>
     public static void WriteEntries(Stream file, IReadOnlyList<LogEntry> entries)
     {
@@ -104,8 +113,8 @@ internal sealed record LogFile(string Name, int Shards, ImmutableArray<LogSectio
         var list = new CompactWriter().Text(Name).Number(Shards).List(Sections, (to, section) => to
             .Number(section.Shard).Fixed(section.History).Number(section.After).Number(section.Last)
             .Number(section.Offset).Number(section.Bytes).Number(section.EarliestMs).Number(section.LatestMs)
-            .Number(section.ProvenMs).Flag(section.StateHash is not null).Fixed((long)(section.StateHash ?? 0)))
-            .Written.Span;
+            .Number(section.ProvenMs).Flag(section.StateHash is not null).Fixed((long)(section.StateHash ?? 0))
+            .Number(section.Check)).Written.Span;
         Span<byte> end = stackalloc byte[EndBytes];
         BinaryPrimitives.WriteInt32LittleEndian(end, list.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(end[sizeof(int)..], Crc32C.Of(list));
@@ -123,6 +132,7 @@ internal sealed record LogFile(string Name, int Shards, ImmutableArray<LogSectio
             LatestMs = from.Number(),
             ProvenMs = from.Number(),
             StateHash = (from.Flag(), from.Fixed()) is (true, var hash) ? (ulong)hash : null,
+            Check = (uint)from.Number(),
         };
 
     private static EntriesAppended RecordAt(Stream file, ref long offset, LogSection section)

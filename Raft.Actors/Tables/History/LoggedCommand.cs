@@ -45,6 +45,8 @@ internal sealed record LoggedCommand(
 
     public bool IsBackground => Name == TableChore.Name;
 
+    public bool IsCorrection => Name.StartsWith($"{Corrector.CommandName} by ", StringComparison.Ordinal);
+
     /// <summary>The rows that users see, without those that the library has only copied or written anew.</summary>
     public List<LoggedRow> Rows => field ??=
     [
@@ -56,6 +58,16 @@ internal sealed record LoggedCommand(
            where (row.Before ?? row.After) is not null && !(IsBackground && IsSame(row))
            select row,
     ];
+
+    /// <summary>The names of the rows that it has removed although they did not exist.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> MissedRemovals =>
+        from change in Result.Rows.Zip(Old)
+        where change.First.Table.Number == TableHead.Data.Number && change.First.IsDeleted && !IsBackground
+            && change.Second is not { IsDeleted: false }
+        select change.First.Name;
+
+    /// <summary>Its <see cref="RaftOnceAttribute"/> receipt, or empty. A correction keeps its own.</summary>
+    public ReadOnlyMemory<byte> Receipt => IsCorrection ? default : Receipts.NameIn(Result.Rows);
 
     /// <summary>The timers and effects that it has begun or ended, each as a part of a sentence.</summary>
     public IEnumerable<string> Work =>

@@ -46,13 +46,18 @@ internal sealed class ShardHistory
     /// <summary>The last entry of which any file knows.</summary>
     public long LastIndex => Math.Max(_backups[^1].Index, _sections.Count > 0 ? _sections.Max(one => one.Last) : 0);
 
-    /// <summary>The name of its newest file.</summary>
-    public string LastFile => _sections.Select(one => one.File).Concat(_backups.Select(one => one.File))
-        .Max(StringComparer.Ordinal)!;
+    /// <summary>The name of its newest file. The name that somebody has given to a backup has no time.</summary>
+    public string LastFile => _sections.Select(one => one.File)
+        .Concat(_backups.Select(one => one.File).Where(name => name.StartsWith("raft-", StringComparison.Ordinal)))
+        .DefaultIfEmpty("").Max(StringComparer.Ordinal)!;
 
     public IReadOnlyList<LogSection> Sections => _sections;
 
     public List<LogSpan> Spans => field ??= FindSpans();
+
+    /// <summary>For each index at which sections end, one of them for each entry that they claim there.</summary>
+    private ILookup<long, LogSection> Ends => field ??=
+        _sections.Where(one => one.Check != 0).DistinctBy(one => (one.Last, one.Check)).ToLookup(one => one.Last);
 
     /// <summary>A backup comes after the first entry of its history, and from there on positions never jump.</summary>
     public long PositionAt(long index) => Record.Snapshot.Configuration.PositionAt(index);
@@ -99,7 +104,14 @@ internal sealed class ShardHistory
     {
         using var file = section.Last > section.After ? _files.Open(section.File) : Stream.Null;
         foreach (var entry in LogFile.EntriesOf(section, file))
+        {
+            if (Ends[entry.Index].FirstOrDefault(end => end.Check != LogFile.CheckOf(entry)) is { } other)
+                throw new InvalidDataException(
+                    $"{section.File} and {other.File} have different entries at position {PositionAt(entry.Index)} of "
+                    + $"{Name}, so it has lost entries, or its data has been put back to an earlier copy. Separate "
+                    + "the files from before and after that into two folders");
             yield return entry;
+        }
     }
 
     private List<LogSection> Reach(long after, long last)

@@ -40,7 +40,8 @@ internal sealed record StoredBackup(string File, LedgerSnapshot Record, long Sta
         {
             file.Dispose();
             if (broken is InvalidDataException)
-                throw new InvalidDataException($"{File}: {broken.Message}", broken);
+                throw new InvalidDataException(
+                    $"{File}: {broken.Message}. To begin at an earlier backup, move it out of the folder", broken);
             throw;
         }
     }

@@ -37,6 +37,7 @@ internal sealed class UndoLines(ShardHistory shard, StoredTables tables)
             {
                 Shard = shard.Shard + 1,
                 History = Correction.HistoryOf(shard.Record),
+                Receipt = at == parts.Count - 1 ? step.Receipt : default,
                 Version = tables.Catalog.CompleteVersion,
                 Note = $"takes back {step}{(parts.Count > 1 ? $", part {at + 1} of {parts.Count}" : "")}",
             }),

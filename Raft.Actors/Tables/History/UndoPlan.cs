@@ -16,6 +16,12 @@ internal sealed record UndoStep(
     /// <summary>Why it cannot be taken back, or null.</summary>
     public string? Obstacle { get; init; }
 
+    /// <inheritdoc cref="LoggedCommand.MissedRemovals"/>
+    public ImmutableArray<ReadOnlyMemory<byte>> Missed { get; init; } = [];
+
+    /// <inheritdoc cref="LoggedCommand.Receipt"/>
+    public ReadOnlyMemory<byte> Receipt { get; init; }
+
     public override string ToString() =>
         $"{Name} at position {Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
 
@@ -25,7 +31,11 @@ internal sealed record UndoStep(
         return new(
             from.Number(), from.Number(), from.Text(),
             from.List((ref rest) => new LoggedRow(rest.Blob(), ReadRow(rest.Blob()), ReadRow(rest.Blob()))),
-            from.Texts());
+            from.Texts())
+        {
+            Missed = from.List((ref rest) => rest.Blob()),
+            Receipt = from.Blob(),
+        };
 
         static TableRow? ReadRow(ReadOnlyMemory<byte> row) => row.IsEmpty ? null : TableRow.Read(row);
     }
@@ -33,7 +43,7 @@ internal sealed record UndoStep(
     public ReadOnlyMemory<byte> Write() => new CompactWriter().Number(Position).Number(UtcMs).Text(Name)
         .List(Rows, (to, row) => to.Blob(row.Name.Span).Blob((row.Before?.Write() ?? default).Span)
             .Blob((row.After?.Write() ?? default).Span))
-        .Texts(Work).Written;
+        .Texts(Work).List(Missed, (to, name) => to.Blob(name.Span)).Blob(Receipt.Span).Written;
 }
 
 /// <summary>
@@ -62,13 +72,19 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
         {
-            step = step with { Rows = [.. command.Rows], Work = [.. command.Work] };
+            step = step with
+            {
+                Rows = [.. command.Rows],
+                Work = [.. command.Work],
+                Missed = [.. command.MissedRemovals],
+                Receipt = command.Receipt,
+            };
             _notes.Add(Row.Key(TableHead.Meta, default, ++Count).With(step.Write()));
-            foreach (var key in command.Rows.Select(KeyOf).Where(key => _notes.View.Find(key) is null))
+            foreach (var key in command.Rows.Select(row => KeyOf(row.Name)).Where(key => _notes.View.Find(key) is null))
                 _notes.Add(key.With(default));
         }
         else
-            Keep(step, command.Rows);
+            Keep(step, command.Rows, isChosen ? [] : command.MissedRemovals);
         _notes.Spill();
     }
 
@@ -83,7 +99,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 ? $"{_border.What} after it, at position {_border.Position}"
                 : step.Rows.Select(row => LaterWrite(row, step.Position, tables)).OfType<string>().FirstOrDefault();
             if (obstacle is not null)
-                Keep(step, step.Rows);
+                Keep(step, step.Rows, step.Missed);
             _notes.Spill();
             yield return step with { Obstacle = obstacle };
         }
@@ -92,22 +108,22 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     public void Dispose() => _notes.Dispose();
 
     /// <summary>A copy, because the name shares its bytes with the log.</summary>
-    private static Row KeyOf(LoggedRow row) => Row.Key(TableHead.Data, row.Name.ToArray());
+    private static Row KeyOf(ReadOnlyMemory<byte> name) => Row.Key(TableHead.Data, name.ToArray());
 
     /// <summary>Notes a write that stays, for those of its rows that a chosen command has written.</summary>
-    private void Keep(UndoStep write, IEnumerable<LoggedRow> rows)
+    private void Keep(UndoStep write, IEnumerable<LoggedRow> rows, IEnumerable<ReadOnlyMemory<byte>> missed)
     {
-        foreach (var key in rows.Select(KeyOf))
+        foreach (var key in rows.Select(row => row.Name).Concat(missed).Select(KeyOf))
         {
             if (_notes.View.Find(key) is { } known && !(LastWriteOf(known)?.Position > write.Position))
-                _notes.Put(key.With((write with { Rows = [], Work = [] }).Write()));
+                _notes.Put(key.With((write with { Rows = [], Work = [], Missed = [], Receipt = default }).Write()));
         }
     }
 
     private static UndoStep? LastWriteOf(Row note) => note.Value.IsEmpty ? null : UndoStep.Read(note.Value);
 
     private string? LaterWrite(LoggedRow row, long position, StoredTables tables) =>
-        LastWriteOf(_notes.View.Find(KeyOf(row))!) is { } later && later.Position > position
+        LastWriteOf(_notes.View.Find(KeyOf(row.Name))!) is { } later && later.Position > position
             ? $"{later} has written {tables.Of(row.Name)!.Stored.Name} "
                 + $"{Correction.Quote(Encoding.UTF8.GetString(row.Key.Span))} since, and stays"
             : null;

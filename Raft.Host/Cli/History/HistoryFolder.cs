@@ -41,7 +41,7 @@ internal sealed class HistoryFolder
         ParseResult line, string path, Func<HistoryFolder, Task<T>> work, T? ifStopped, CancellationToken cancel)
     {
         if (!Directory.Exists(path))
-            throw new UsageException($"{path}: this needs the folder with the backups and their log files");
+            throw new UsageException($"{path}: there is no such folder of backups and log files");
         using var stop = new StopSignals();
         using var link = cancel.Register(stop.Stop);
         var scratch = Path.Combine(Path.GetTempPath(), $"raft-history-{Guid.NewGuid():n}");
@@ -62,8 +62,8 @@ internal sealed class HistoryFolder
             or System.Data.Common.DbException)
         {
             throw new UsageException(
-                $"{broken.Message.TrimEnd('.')}. This command reads {path}, and needs room for four times a backup in "
-                + $"{Path.GetTempPath()}, which TMPDIR changes");
+                $"{broken.Message.TrimEnd('.')}. This command reads {path}, and needs room for four times its tables "
+                + $"in {Path.GetTempPath()}, which TMPDIR changes");
         }
         finally
         {

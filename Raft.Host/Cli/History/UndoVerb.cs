@@ -64,6 +64,10 @@ internal sealed class UndoVerb : Verb
         int Write(HistoryFolder folder)
         {
             var history = folder.Choose(line.GetValue(_group), line.GetValue(_history));
+            if (history.IsSplit)
+                throw new InvalidDataException(
+                    $"some shards of history {history.Id} were restored, and the others went on. Undo each shard by "
+                    + $"itself, as with --group {history.Shards[0].Name}");
             var since = history.IndexesAt(from.Before());
             var (until, ends) = (history.IndexesAt(to, since), history.IndexesAt(RestorePoint.Latest, since));
             using var file = new DurableFile.UnfinishedFile(path, replaces: false);
@@ -72,6 +76,10 @@ internal sealed class UndoVerb : Verb
                 run.Add(shard, since[at], until[at], ends[at]);
             if (run.Lines > 0)
                 file.Publish();
+            if (run.Lines > 0 && folder.HistoriesOf(history.Name).FindLast(one => one.Shards.Count > 0) is { } last
+                && last.Id != history.Id)
+                WriteError(line, $"history {last.Id} is later, and refuses these lines. To apply them there, follow "
+                    + "\"Undo commands\" in the manual");
             return run.Report(path, history.Name, history.Shards.Zip(ends, (shard, end) => shard.ProvenAt(end)).Min());
         }
     }
@@ -86,7 +94,7 @@ internal sealed class UndoVerb : Verb
         private readonly long? _unitEndMs =
             to.UtcMs % 60_000 == 0 ? to.UtcMs + 60_000 : to.UtcMs % 1000 == 0 ? to.UtcMs + 1000 : null;
 
-        private long _undone, _kept, _split, _justAfter;
+        private long _undone, _kept, _split, _justAfter, _withIds;
 
         public long Lines { get; private set; }
 
@@ -117,6 +125,7 @@ internal sealed class UndoVerb : Verb
                 Lines += corrections.Count;
                 _undone += step.Obstacle is null ? 1 : 0;
                 _kept += step.Obstacle is null ? 0 : 1;
+                _withIds += corrections is [.., { Receipt.IsEmpty: false }] ? 1 : 0;
                 _split += corrections.Count > 1 ? 1 : 0;
             }
         }
@@ -131,6 +140,9 @@ internal sealed class UndoVerb : Verb
                 throw new InvalidDataException($"no such command has changed anything in that range{names}");
             foreach (var name in _unmatched)
                 WriteError(line, $"that range has no command {name}{names}");
+            if (_withIds > 0)
+                WriteError(line, $"the file also frees the [RaftOnce] ids of {_withIds} commands, so those requests "
+                    + "run again if they are repeated");
             if (_split > 0)
                 WriteError(line, $"{_split} of the commands need several lines, because their rows exceed the size of "
                     + "one command. Each line applies by itself, so a conflict leaves its command partly undone");
@@ -150,11 +162,12 @@ internal sealed class UndoVerb : Verb
 
         /// <summary>A correction's name goes on with its user and its reason.</summary>
         private static bool IsNamed(LoggedCommand command, string name) =>
-            command.Name == name || command.Name.StartsWith($"{name} ", StringComparison.Ordinal);
+            command.Name == name
+            || (command.IsCorrection && command.Name.StartsWith($"{name} ", StringComparison.Ordinal));
 
         /// <summary>A second undo of the same range must not take back what the first has repaired.</summary>
         private bool Matches(LoggedCommand command) => commands.Length == 0
-            ? !IsNamed(command, $"{Corrector.CommandName} by")
+            ? !command.IsCorrection
             : Array.Exists(commands, name => IsNamed(command, name));
 
         private bool IsChosen(LoggedCommand command)

@@ -73,7 +73,7 @@ internal sealed class RestoreVerb : Verb
                 "--nodes is for running hosts. Only a restore on a stopped host has --config, --data, --members, "
                 + "--shards, --alone, --least-revision and --force");
         var isFolder = Directory.Exists(_backup.FileOf(line));
-        if (LabelOf(line) is not null)
+        if (Path.Exists(_backup.FileOf(line)) && LabelOf(line) is not null)
             WriteError(line, "--at does NOT change what a single file restores. To restore that time, name the folder "
                 + "of the log backup instead");
         var made = isFolder ? await RollForward(line, cancel) : null;

@@ -17,9 +17,9 @@ internal sealed class ChangesTable : IDisposable
         database.Run($"""
             CREATE TABLE {Name} (
               time TEXT, shard INTEGER, position INTEGER, command TEXT, table_name TEXT, key_json TEXT, before TEXT,
-              after TEXT)
+              after TEXT, version INTEGER)
             """);
-        (_database, _insert) = (database, database.PrepareInsert(Name, 8));
+        (_database, _insert) = (database, database.PrepareInsert(Name, 9));
     }
 
     public long Rows { get; private set; }
@@ -36,6 +36,7 @@ internal sealed class ChangesTable : IDisposable
             Bind(6, row.Key);
             Bind(7, command.Before.JsonOf(row.Name, row.Before));
             Bind(8, command.After.JsonOf(row.Name, row.After));
+            _database.Check(raw.sqlite3_bind_int(_insert, 9, command.After.Catalog.CompleteVersion));
             _database.Execute(_insert);
             Rows++;
         }

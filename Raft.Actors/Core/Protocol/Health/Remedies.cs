@@ -155,8 +155,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "Correct those rows, and build the index again with raft tables --rebuild-index. Or deploy a release "
             + "without it, and drop it.", null),
         ProblemCode.MigrationFailing => (
-            "The old table is whole. Correct that row, and the copy continues. Or deploy a corrected migration, and it "
-            + "begins again.", null),
+            "The old table is whole. Deploy a corrected migration, and the copy begins again. If the migration has "
+            + "back, you can instead send a command that replaces or removes that row.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct the fill or that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending. Deploy a release that knows its command, or end it with CancelTimer. If only a "
@@ -176,8 +176,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.KeysUnusable => (
             "The leader of this group creates the next key by itself. If it does not, read its log.", null),
         ProblemCode.BackupFailing => (
-            "Remove the cause; another try follows by itself. A folder needs room for one backup more than "
-            + "raft.backup.keep.", null),
+            "Remove the cause; another try follows by itself. If a folder is full, it needs room for one backup more "
+            + "than raft.backup.keep, and for their log files.", null),
         ProblemCode.BackupOverdue => (
             "Cure the other problems first. Without any, a backup hangs, or takes too long for raft.backup.every: "
             + "check its folder or its target.", null),

@@ -17,13 +17,17 @@ namespace Raft.Actors.Backups;
 internal sealed class LogBackup(
     RaftGroup group, BackupDestination destination, BackupSchedule schedule, IActorRef self, ILoggingAdapter log)
 {
+    /// <summary>A try that hangs must end soon. After a slow one, the next may take twice as long.</summary>
+    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(30);
+
     private readonly MemberCalls _calls = new(self);
     private readonly int _shards = group.Link.Shard?.Count ?? 1;
 
-    // Null unless this process has stored the last file. The ends hold while that and the last full backup exist.
-    private (LogEnds Ends, string[] Paths)? _own;
+    // Null unless this process has stored the last file. The ends hold while the files behind them exist.
+    private (LogEnds Ends, Basis Files)? _own;
     private IReadOnlyList<LogCursor>? _heard, _backup;
     private bool _hasFailed;
+    private TimeSpan _patience = FirstPatience;
 
     public BackupSchedule Schedule => schedule;
 
@@ -56,7 +60,7 @@ internal sealed class LogBackup(
     }
 
     /// <summary>Writes the next file. The actor then gets a <see cref="Written"/> for <see cref="End"/>.</summary>
-    public async Task Write(NodeId leader, DateTimeOffset time, CancellationToken stop)
+    public async Task Write((RaftGroup Shard, NodeId Node) leader, DateTimeOffset time, CancellationToken stop)
     {
         // A folder shows its full backups by itself, and may have lost one.
         (var own, var heard, _backup) = (_own, _heard, destination.IsFolder ? null : _backup);
@@ -64,23 +68,25 @@ internal sealed class LogBackup(
         var (written, failure) = await destination.Try(
             async cancel =>
             {
-                var (backup, ends) = await destination.InBackground(() => (
-                    destination.IsFolder ? destination.Folder.LastPath() : null,
-                    own is { } last && (!destination.IsFolder || last.Paths.All(File.Exists)) ? last.Ends
+                var (files, ends) = await destination.InBackground(() => (
+                    destination.IsFolder ? Basis.In(destination.Folder) : default,
+                    own is { } last && (!destination.IsFolder || last.Files.IsIn(destination.Folder)) ? last.Ends
                     : destination.IsFolder ? destination.Folder.EndsOfLog(_shards)
                     : LogEnds.From(heard, _shards))).ConfigureAwait(false);
                 var (file, path, lack) = await new LogWriter(group, destination, _calls)
                     .Write(ends == own?.Ends ? stored! : CursorsOf(ends), leader, time, cancel).ConfigureAwait(false);
-                return new Written(lack) { Stored = (ends, file, backup is null ? [path] : [path, backup]) };
+                return new Written(lack) { Stored = (ends, file, files.With(path)) };
             },
-            stop).ConfigureAwait(false);
+            stop, _patience).ConfigureAwait(false);
         self.Tell(written ?? new Written(failure), ActorRefs.NoSender);
     }
 
     public void End(Written written, TimeSpan now)
     {
-        if (written.Stored is var (ends, file, paths))
-            Note(ends, file, paths);
+        if (written.Stored is var (ends, file, files))
+            Note(ends, file, files);
+        var taken = schedule.WritingFor(now);
+        _patience = 2 * taken > FirstPatience ? 2 * taken : FirstPatience;
         if (written.Failure is not { } reason)
             schedule.Succeeded(now);
         else
@@ -94,18 +100,18 @@ internal sealed class LogBackup(
         _hasFailed = written.Failure is not null;
     }
 
-    private void Note(LogEnds ends, LogFile file, string[] paths)
+    private void Note(LogEnds ends, LogFile file, Basis files)
     {
         var gaps = ends.Stored(file);
         ends.BackedUp(_backup ?? []);           // it may have ended while the folder was read
-        _own = (ends, paths);
+        _own = (ends, files);
         if (gaps.Count == 0)
             return;
         group.Link.Health.LogGaps += gaps.Count;
         log.Warning(
             "The log backup of {0} has a gap before {1}, because no member has those entries any more. The times "
             + "within it cannot be restored. A full backup protects the later ones",
-            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(paths[0]));
+            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(files.LastLog));
     }
 
     private LogCursor[] CursorsOf(LogEnds ends) => [.. Enumerable.Range(0, _shards).Select(shard => ends[shard])];
@@ -117,6 +123,22 @@ internal sealed class LogBackup(
     /// <summary>The end of a try. A file can be stored although it lacks a shard.</summary>
     internal sealed record Written(string? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public (LogEnds Ends, LogFile File, string[] Paths)? Stored { get; init; }
+        public (LogEnds Ends, LogFile File, Basis Files)? Stored { get; init; }
+    }
+
+    /// <summary>The last full backup in a folder, the number of log files after it, and the last of those.</summary>
+    internal readonly record struct Basis(string? Backup, int Logs, string? LastLog = null)
+    {
+        public static Basis In(BackupFolder folder)
+        {
+            var backup = folder.LastPath();
+            return new(backup, folder.CountLogsAfter(backup));
+        }
+
+        public Basis With(string log) => new(Backup, Logs + (string.CompareOrdinal(log, Backup) > 0 ? 1 : 0), log);
+
+        /// <summary>Whether none has gone, as when somebody makes room on a full volume.</summary>
+        public bool IsIn(BackupFolder folder) =>
+            File.Exists(LastLog) && (Backup is null || File.Exists(Backup)) && folder.CountLogsAfter(Backup) >= Logs;
     }
 }

@@ -41,6 +41,8 @@ internal sealed class LogEnds(int shards)
             ends.Stored(log);
         foreach (var backup in backups)
             ends.BackedUp([.. backup.Records.Select(StoredBackup.CursorOf)]);
+        foreach (ref var run in ends._runs.AsSpan())
+            run = run with { End = run.End with { IsUnconfirmed = true } };
         return ends;
     }
 
@@ -53,9 +55,11 @@ internal sealed class LogEnds(int shards)
             var (before, run) = (this[section.Shard], _runs[section.Shard]);
             var isSameHistory = section.History == before.History;
             var isGap = isSameHistory && section.After > before.Index;
+            var isSameEnd = isSameHistory && section is { Check: 0 } && section.Last == before.Index;
+            var end = new LogCursor(section.History, section.Last) { Check = isSameEnd ? before.Check : section.Check };
             _runs[section.Shard] = isSameHistory && !isGap && run.End.History != 0
-                ? run with { End = before with { Index = Math.Max(before.Index, section.Last) } }
-                : new(section.After, new(section.History, section.Last), isGap);
+                ? run with { End = end.Index < before.Index ? before : end }
+                : new(section.After, end, isGap);
             if (isGap)
                 gaps.Add(section);
         }

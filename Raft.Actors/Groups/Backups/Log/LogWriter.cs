@@ -13,15 +13,17 @@ internal sealed class LogWriter(RaftGroup group, BackupDestination destination, 
 
     /// <summary>Returns the file once it is durable, its name, and what it lacks or null.</summary>
     /// <param name="stored">The last entry that the backup has of each shard.</param>
-    /// <param name="leader">The leader of the first shard.</param>
+    /// <param name="leader">The leader of one shard, which tells the time.</param>
     /// <param name="time">The time for the file's name.</param>
     /// <param name="cancel">Ends the work.</param>
     public async Task<(LogFile File, string Path, string? Lack)> Write(
-        IReadOnlyList<LogCursor> stored, NodeId leader, DateTimeOffset time, CancellationToken cancel)
+        IReadOnlyList<LogCursor> stored, (RaftGroup Shard, NodeId Node) leader, DateTimeOffset time,
+        CancellationToken cancel)
     {
         // A leader's clock is checked against those of the other members, and that of this process may not be.
         HashSet<NodeId> silent = [];
-        var clock = await Ask(group, leader, new(0, 0) { Stored = stored[0] }, silent, cancel).ConfigureAwait(false);
+        var forTime = new ReadLog(0, 0) { Stored = stored[leader.Shard.Link.Shard?.Index ?? 0] };
+        var clock = await Ask(leader.Shard, leader.Node, forTime, silent, cancel).ConfigureAwait(false);
         var (shards, utcMs) = (destination.Shards.ToList(), (clock as LogPage)?.Applied?.UtcMs ?? 0);
         var proofs = await Task.WhenAll(shards.Select(shard => Prove(shard, utcMs, cancel))).ConfigureAwait(false);
 

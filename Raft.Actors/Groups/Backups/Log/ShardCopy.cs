@@ -26,7 +26,7 @@ internal sealed class ShardCopy(
     /// <summary>The next request, or null at the end.</summary>
     public (NodeId Member, ReadLog Request)? Next => _hasEnded || (_source is null && _unasked.Count == 0) ? null : (
         _source ?? _unasked.Peek(),
-        new((Section?.Last ?? stored.Index) + 1, ReadLog.MaxCount)
+        new(Section?.Last + 1 ?? stored.Index + (RereadsLast ? 0 : 1), ReadLog.MaxCount)
         {
             Stored = Section is { } begun ? new(begun.History, begun.After) : stored,
         });
@@ -40,6 +40,9 @@ internal sealed class ShardCopy(
     /// <summary>Why it is not, as far as the members have said.</summary>
     public string Refusals => string.Join("; ", _refusals.DefaultIfEmpty("no member has its latest entries"));
 
+    /// <summary>The file then repeats that entry. Files may overlap.</summary>
+    private bool RereadsLast => stored is { IsUnconfirmed: true, Check: not 0 };
+
     /// <summary>Takes the answer to <see cref="Next"/>, or null if there is none.</summary>
     public void Receive(ClientAnswer? answer)
     {
@@ -52,7 +55,15 @@ internal sealed class ShardCopy(
                 : answer is null ? "it does not respond" : "it is older than RaftAkka 0.8.0"));
         }
 
-        if (Section is null)
+        if (Section is null && page is not null && Contradicts(page))
+        {
+            _hasEnded = true;
+            _refusals.Clear();
+            _refusals.Add(
+                "the backup has entries that the group has lost, or its data has been put back to an earlier copy. "
+                + "Move all files out of the backup folder, and the backup begins again");
+        }
+        else if (Section is null)
             Choose(member, page);
         else if (page is not null && page.Applied!.History == Section.History && page.FirstIndex <= Section.Last + 1)
             Append(page);
@@ -76,11 +87,21 @@ internal sealed class ShardCopy(
             .MinBy(one => (Continues(one.Page) ? 0 : one.Page.FirstIndex, !IsCurrent(one.Page)));
         var after = first.Entries is [var entry, ..] ? entry.Index - 1 : first.LastIndex;
         (_source, _target) = (source, first.LastIndex);
-        Section = new(shard, first.Applied!.History, after, after) { Offset = file.Position };
+        Section = new(shard, first.Applied!.History, after, after)
+        {
+            Offset = file.Position,
+            Check = (first.Applied.History, after) == (stored.History, stored.Index) ? stored.Check : 0,
+        };
         Append(first);
     }
 
     private bool IsCurrent(LogPage page) => page.Applied!.Position >= (proof?.Position ?? 0);
+
+    /// <summary>All that the backup has was committed before the proof, and committed entries never change.</summary>
+    private bool Contradicts(LogPage page) => page.Applied!.History == stored.History
+        && (page.Entries is [var first, ..] && first.Index == stored.Index
+            ? LogFile.CheckOf(first) != stored.Check
+            : proof is not null && IsCurrent(page) && page.LastIndex < stored.Index);
 
     private bool Continues(LogPage page) =>
         page.Applied!.History == stored.History && page.FirstIndex <= stored.Index + 1;
@@ -111,6 +132,7 @@ internal sealed class ShardCopy(
             LatestMs = latest,
             ProvenMs = isProven ? proof!.UtcMs : 0,
             StateHash = last == page.LastIndex ? page.Applied.StateHash : null,
+            Check = page.Entries is [.., var final] ? LogFile.CheckOf(final) : section.Check,
         };
     }
 }

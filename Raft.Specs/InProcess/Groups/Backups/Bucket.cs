@@ -16,10 +16,17 @@ internal sealed class Bucket : IRaftBackupTarget
     /// <summary>Whether an upload never ends, and ignores its token.</summary>
     public bool Hangs { get; set; }
 
+    /// <summary>The number of such uploads.</summary>
+    public int Hung { get; private set; }
+
     public async Task Save(string name, Stream backup, CancellationToken cancel)
     {
         if (Hangs)
+        {
+            Hung++;
             await new TaskCompletionSource().Task;
+        }
+
         if (IsFull || (IsAlmostFull && name.EndsWith(".raft", StringComparison.Ordinal)))
             throw new IOException("the bucket is full");
         using var upload = new MemoryStream();

@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Specs.InProcess.Groups.Backups;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Specs.Tools.Fixtures;
 
@@ -56,6 +58,9 @@ public sealed class PlacedUndoSpecs
         var old = (await CliRun.Run("verify", folder)).Output.Split("history ")[1][..16];
         var split = await CliRun.Run("export", folder, "--history", old, "--output", $"{set.Shop.Folder}/old.db");
         Assert.Contains("has no latest state", split.Error);
+        split = await CliRun.Run(
+            "undo", folder, "--history", old, "--from", from, "--to", "latest", "--output", $"{fix}.2");
+        Assert.Contains("Undo each shard by itself", split.Error);
 
         IRaftClient<Notes> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Notes>>();
 
@@ -86,6 +91,61 @@ public sealed class PlacedUndoSpecs
         }
 
         static string Now() => RestorePoint.TextOf(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    }
+
+    [Fact]
+    public async Task The_log_of_the_other_shards_goes_on_while_the_first_has_no_majority()
+    {
+        await using var set = new PlacedHosts(size: 5, Shards)
+        {
+            Services = services => services.AddRaftClient<Notes>("bank"),
+            OtherMachine = (akka, section) =>
+                akka.WithRaftShards<Notes>("bank", Shards, section, request => ((IOfBook)request).Book),
+        };
+        var folder = set.Settings["backup:folder"] = $"{set.Shop.Folder}/backups".WithSlashes();
+        (set.Settings["backup:every"], set.Settings["backup:log"]) = ("1h", "1s");
+        await set.Found(0, 1, 2, 3, 4);
+        await set.Settled();
+        await Wait.Until("there is a full backup", () => Directory.Exists(folder) && Files("*.raft").Length > 0);
+        var (lost, healthy) = (
+            from one in set.HostsOf(0)
+            from other in set.HostsOf(0)
+            from shard in Enumerable.Range(1, Shards - 1)
+            where one < other && set.HostsOf(shard).Except([one, other]).Count() > 1
+            select (new[] { one, other }, shard)).First();
+
+        await set.Stop(lost);
+        var client = set.Shop[set.Running.First()].GetRequiredService<IRaftClient<Notes>>();
+        await client.Send(new Add(set.Accounts[healthy], 4711, 1));
+
+        await Wait.Until(
+            "a log file has the write",
+            () => Files("*.raftlog").Any(file => File.ReadAllBytes(file).AsSpan().IndexOf("\"Number\":4711"u8) >= 0));
+
+        string[] Files(string pattern) => Directory.GetFiles(folder, pattern);
+    }
+
+    /// <summary>Virtual time waits for a target, so this needs the real half minute.</summary>
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
+    public async Task The_log_goes_on_soon_after_an_upload_of_each_host_has_hung()
+    {
+        var bucket = new Bucket();
+        await using var set = new PlacedHosts(size: 3, shards: 1)
+        {
+            Services = services => services.AddSingleton<IRaftBackupTarget>(bucket),
+            OtherMachine = (akka, section) =>
+                akka.WithRaftShards<Notes>("bank", 1, section, request => ((IOfBook)request).Book),
+        };
+        (set.Settings["backup:every"], set.Settings["backup:log"]) = ("1h", "1s");
+        await set.Found(0, 1, 2);
+        await Wait.Until("a log file follows the first backup", () => bucket.Saved.Count > 2);
+
+        bucket.Hangs = true;
+        await Wait.Until("each host may have tried", () => bucket.Hung >= 3);
+        (bucket.Hangs, var before) = (false, bucket.Saved.Count);
+
+        await Wait.Until("another file arrives", () => bucket.Saved.Count > before);
     }
 
     private interface IOfBook

@@ -24,9 +24,9 @@ public sealed class RunbookQuerySpecs : IDisposable
     {
         _export.Open();
         Sql("""
-            CREATE TABLE _changes (time, shard, position, command, table_name, key_json, before, after);
+            CREATE TABLE _changes (time, shard, position, command, table_name, key_json, before, after, version);
             CREATE TABLE _export (shard, position, history, version);
-            INSERT INTO _export VALUES (1, 0, 'h1', 1), (2, 0, 'h2', 1)
+            INSERT INTO _export VALUES (1, 0, 'h1', 2), (2, 0, 'h2', 2)
             """);
         for (var seed = 0; seed < 2000; seed++)
             Live((1 + (seed % 2), seed / 2), new Random(seed));
@@ -41,6 +41,7 @@ public sealed class RunbookQuerySpecs : IDisposable
             var row = line.GetProperty("rows")[0];
             var key = (line.GetProperty("shard").GetInt32(), row.GetProperty("key").GetInt32());
             Assert.Equal(_stored[key], row.GetProperty("before").Deserialize<Order>());
+            Assert.Equal(1, line.GetProperty("version").GetInt32());    // that of the change, and not of the export
             Write(key, Undo, Later, row.GetProperty("after").Deserialize<Order>());
         }
 
@@ -98,7 +99,7 @@ public sealed class RunbookQuerySpecs : IDisposable
     {
         Sql($"""
             INSERT INTO _changes VALUES ('{time}', {key.Shard}, {++_position}, '{command}', 'orders', '{key.Key}',
-                {TextOf(_stored[key])}, {TextOf(next)})
+                {TextOf(_stored[key])}, {TextOf(next)}, 1)
             """);
         _stored[key] = next;
 

@@ -46,6 +46,22 @@ public sealed class BackupRotationSpecs
         });
 
     [Fact]
+    public void Extra_backups_replace_each_other_until_the_oldest_would_have_gone_anyway()
+    {
+        List<BackupFile> folder = [];
+        int[] minutes = [60, 120, 180, 190, 191, 192, 250];
+
+        var left = minutes.Select(minute =>
+        {
+            folder.Add(new($"{minute}", [Record(1, minute) with { TakenMs = minute * 60_000L }], default));
+            folder = [.. folder.Except(BackupRotation.Obsolete(folder[^1], folder, 3, TimeSpan.FromHours(1)))];
+            return string.Join(' ', folder.Select(backup => backup.Name));
+        }).ToList();
+
+        Assert.Equal(["60 120 192", "120 192 250"], left[^2..]);
+    }
+
+    [Fact]
     public void The_last_backup_before_an_alarm_stays_until_there_is_a_sound_one_again()
     {
         List<BackupFile> folder = [];

@@ -33,6 +33,33 @@ public sealed class UndoSpecs : HistoryBench
     }
 
     [Fact]
+    public void A_row_that_somebody_has_removed_again_since_does_not_come_back()
+    {
+        var items = Start<int>();
+        DoAt(1, () => Array.ForEach([1, 2], key => items.Set(key, 7)));
+        DoAt(Wrong, () => items.Remove(1));
+        DoAt(Wrong, () => items.Remove(2));
+        DoAt(Wrong, () => items.Remove(2));
+        DoAt(9, () => items.Remove(1));
+
+        var steps = Undo();
+
+        Assert.Equal(["2:  -> 7"], Changes(steps));
+        Assert.Matches($"^act at position {Index} .* has written items 1 since", steps[1].Step.Obstacle);
+    }
+
+    [Fact]
+    public void No_command_becomes_too_large_by_removing_rows_that_do_not_exist()
+    {
+        var items = Start<int>();
+        MaxCommandBytes = 1000;
+
+        DoAt(1, () => Enumerable.Range(1, 2000).ToList().ForEach(key => items.Remove(key)));
+
+        Assert.InRange(Log[^1].Payload.Length, 100, MaxCommandBytes);
+    }
+
+    [Fact]
     public void An_earlier_write_that_stays_is_what_a_row_goes_back_to()
     {
         var items = Start<int>();
@@ -79,6 +106,30 @@ public sealed class UndoSpecs : HistoryBench
         Assert.Equal(["""2: {"Size":60} -> {"Size":20}"""], Changes(steps));
         Assert.All(steps[1..], one => Assert.Contains("of version 2 ended after it", one.Step.Obstacle));
         Assert.Equal(2, steps[0].Lines[0].Version);
+    }
+
+    [Fact]
+    public void A_request_that_is_taken_back_runs_again_when_it_is_repeated_and_no_other_does()
+    {
+        var runs = 0;
+        var items = Deploy<int>((release, table) => release.On((Pay pay) =>
+        {
+            table.Set(pay.Id, ++runs);
+            return runs;
+        }));
+        BackUp(0);
+        Send(new Pay(1));
+        BatchUtcMs = Wrong * 1000;
+        Send(new Pay(2));
+        var line = Correction.Read(Assert.Single(Assert.Single(Undo()).Lines).Write().Span);
+        History = line.History;
+        var order = new CorrectionOrder("ana", 1, new(CorrectionMode.Apply, "undo", [line])).Write();
+
+        Commit(order);
+        Assert.Equal((1, 3), (Send(new Pay(1)), Send(new Pay(2))));
+        Commit(order);
+
+        Assert.Equal((3, 3), (Send(new Pay(2)), Read(() => items[2])));
     }
 
     [Fact]
@@ -130,6 +181,9 @@ public sealed class UndoSpecs : HistoryBench
             return command.UtcMs == Wrong * 1000;
         });
     }
+
+    [RaftType("pay")]
+    private sealed record Pay([RaftOnce] int Id) : IRaftCommand<int>;
 
     private sealed record First(int Size);
 

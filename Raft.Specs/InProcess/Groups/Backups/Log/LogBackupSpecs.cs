@@ -120,6 +120,20 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    public async Task A_log_file_that_goes_missing_between_others_causes_a_full_backup()
+    {
+        Start(nodes: 1);
+        var before = Files(".raftlog");
+        Write(5);
+        _ward.Pass(40);
+
+        Array.ForEach(Files(".raftlog")[before.Length..^1], File.Delete);
+        _ward.Pass(30);
+
+        Assert.Equal(("5", 2), (await Export("--at", "latest"), Backups.Length));
+    }
+
+    [Fact]
     public async Task Undo_tells_of_commands_in_the_rest_of_the_second_at_which_its_range_ends()
     {
         Start(nodes: 1);
@@ -166,14 +180,15 @@ public sealed class LogBackupSpecs : IDisposable
     public async Task Rotation_deletes_old_log_files_and_each_backup_that_stays_leads_to_the_next()
     {
         Start(every: "60s");
-        var first = Files(".raftlog")[0];
+        var (first, future) = (Files(".raftlog")[0], $"{Place}/raft-29990101T000000000Z-{_ward.Group}.raftlog");
+        File.Copy(first, future);
         for (var minute = 0; minute < 4; minute++)
         {
             Write(10);
             _ward.Pass(60);
         }
 
-        Assert.False(File.Exists(first));
+        Assert.False(File.Exists(first) || File.Exists(future));
         Assert.Contains("2 full backups, of which 1 follow", (await Raft(0, "verify", Place)).Output);
     }
 

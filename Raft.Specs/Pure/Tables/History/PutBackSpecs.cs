@@ -1,0 +1,63 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
+
+namespace Raft.Specs.Pure.Tables.History;
+
+/// <summary>The backup has five entries. Then the group goes back to the second, within the same history.</summary>
+public sealed class PutBackSpecs : HistoryBench
+{
+    private readonly LogCursor _stored;
+
+    public PutBackSpecs()
+    {
+        var items = Deploy<int>();
+        BackUp(0);
+        while (Index < 5)
+            DoAt(Index, () => items.Set(1, 1));
+        Copy(6);
+        Copy(7);
+        _stored = LogEnds.From(Folder.Logs.Select(log => log.File), Folder.Backups, shards: 1)[0];
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(5)]
+    [InlineData(9)]
+    public void The_next_writer_proves_no_time_and_says_why_however_far_the_group_has_come(int last)
+    {
+        var copy = CopyFrom(_stored, Other(last), Stream.Null);
+
+        Assert.Equal((null, false), (copy.Section, copy.IsComplete));
+        Assert.Contains("put back to an earlier copy", copy.Refusals);
+    }
+
+    [Fact]
+    public void It_goes_on_if_the_group_has_the_last_entry_of_the_backup() =>
+        Assert.True(CopyFrom(_stored, Log, Stream.Null).IsComplete);
+
+    [Fact]
+    public void Files_of_both_logs_are_refused_as_they_come_from_a_target_that_the_writer_cannot_read()
+    {
+        using var file = new MemoryStream();
+        file.Write(LogFile.FirstLine);
+        var copy = CopyFrom(new(_stored.History, 2), Other(4), file);
+        new LogFile(MemoryFolder.Group, 0, [copy.Section!]).WriteList(file);
+        Folder.Add(8000, LogFile.Extension, file.ToArray());
+
+        Assert.Contains("different entries at position 4", Refusal(() => Folder.RollTo(Stored, RestorePoint.Latest)));
+    }
+
+    private static ShardCopy CopyFrom(LogCursor stored, List<LogEntry> log, Stream file)
+    {
+        var copy = new ShardCopy(file, 0, stored, [new("leader")], new(8000, log.Count));
+        copy.Receive(new LogPage(1, log.Count, log.Count, [.. log.Skip((int)copy.Next!.Value.Request.From - 1)])
+        {
+            Applied = new(stored.History, log.Count, 0, 0),
+        });
+        return copy;
+    }
+
+    private List<LogEntry> Other(int last) =>
+        [.. Log.Take(2), .. Enumerable.Range(3, last - 2).Select(index => Log[1] with { Index = index })];
+}
