@@ -136,8 +136,8 @@ public record NodeSettings
     /// <summary>Whether a log backup will ask for the entries, so that the archive keeps them from the start.</summary>
     internal bool HasLogBackup { get; init; }
 
-    /// <summary>The most that the archive keeps for a log backup.</summary>
-    internal long LogBackupBytes { get; init; } = 256 << 20;
+    /// <summary>The most that the archive keeps for a log backup. A wrong bulk change must fit.</summary>
+    internal long LogBackupBytes { get; init; } = 4L << 30;
 
     /// <summary>The time between two passes that verify the snapshot and the state on the disk, or zero.</summary>
     internal TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(1);

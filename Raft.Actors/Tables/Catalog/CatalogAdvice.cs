@@ -86,6 +86,9 @@ internal static class CatalogAdvice
         LacksFilled(var path, var stored, var version) =>
             $"was filled in version {version}, and this release lacks it. If it is renamed, write "
             + $"{Rename(stored, isInRoot: false)}. If it is unused, write {Unrelated(path)} in the constructor.",
+        LacksInOldRecord =>
+            "is stored, and the old record of the migration lacks it, so handlers would see its default. Give that "
+            + "record the property, and pass it on in your functions.",
         DroppedChoice(var path) => $"cannot be dropped, because rows may have it. Write {Unrelated(path)}.",
         PartlyDropped(var path, var drop) =>
             $"would keep its values after {drop}. Write {drop with { Path = path }}, or {Unrelated(path)} to keep "
@@ -95,7 +98,7 @@ internal static class CatalogAdvice
 
     private static string Instead(string path, bool isKey, int version) => IsOfCommand(path)
         ? "To change a command, keep that property with its old type, and add a nullable one beside it. Or give the "
-            + $"command a new [RaftType]. {OwnIds}"
+            + $"command a new [RaftType], and keep the old handler for one release. {OwnIds}"
         : $"To change the rows of a table, keep their old record under another name, and write {Migrate(version)}"
             + (isKey ? $"; for another key, write Migrate({version}, Former<…>(name), into: [table], …)" : "")
             + ". To change a message, give it a new [RaftType].";

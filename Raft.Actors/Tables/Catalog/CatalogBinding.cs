@@ -75,7 +75,7 @@ internal sealed class CatalogBinding
     {
         var schema = release.For(catalog);
         (Catalog, Release, Schema) = (catalog, release, schema);
-        (Declared, var differences) = CatalogMerge.Of(catalog, schema);
+        (Declared, var differences) = CatalogMerge.Of(catalog, release);
         (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
         (WithOwnFacts, HasTooManyFacts) =
             differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : (catalog, false);

@@ -63,6 +63,9 @@ internal abstract record CatalogDifference
 
     public sealed record LacksFilled(string Path, Shape Stored, int Version) : At(Path);
 
+    /// <summary>The new record of a pending migration has a stored property, and its old record does not.</summary>
+    public sealed record LacksInOldRecord(string Path) : At(Path);
+
     public sealed record DroppedChoice(string Path) : At(Path);
 
     /// <summary>A drop names the same property in another subclass only.</summary>

@@ -12,16 +12,16 @@ internal sealed class CatalogMerge
     private static readonly string Queries = TableSchema.NameOf(MessageKind.Query, "");
 
     private readonly TableCatalog _catalog;
-    private readonly TableSchema _schema;
+    private readonly TableSchema _schema, _release;
     private readonly List<CatalogDifference> _differences = [];
     private readonly List<string> _unexplained = [], _added = [], _inAddedSubclasses = [];
     private readonly HashSet<string> _keys, _indexed, _lacking = [], _movable = [];
     private readonly List<TableStep> _drops, _newDrops;
     private bool _addsName;
 
-    private CatalogMerge(TableCatalog catalog, TableSchema schema)
+    private CatalogMerge(TableCatalog catalog, TableSchema schema, TableSchema release)
     {
-        (_catalog, _schema) = (catalog, schema);
+        (_catalog, _schema, _release) = (catalog, schema, release);
         _drops = [.. schema.Steps.Where(step => step.Kind == StepKind.Drop && step.Version > catalog.Version)];
         _newDrops = _drops.FindAll(drop => !catalog.PendingDrops.Contains(drop.Path));
         (_keys, _indexed) = ([.. schema.OnceKeys, .. PathsOf(schema.Indexes)], [.. PathsOf(catalog.Indexes)]);
@@ -36,13 +36,13 @@ internal sealed class CatalogMerge
     /// would misread the data, it returns the unchanged catalog and the reasons.
     /// </summary>
     public static (TableCatalog Next, ImmutableArray<CatalogDifference> Differences) Of(
-        TableCatalog catalog, TableSchema schema)
+        TableCatalog catalog, TableSchema release)
     {
         // A new group has nothing to migrate, to drop or to fill.
-        schema = schema.For(catalog);
+        var schema = release.For(catalog);
         var start = catalog.Revision > 0 ? catalog
             : catalog with { Version = schema.Newest, CompleteVersion = schema.Newest, Steps = schema.Steps };
-        var merge = new CatalogMerge(start, schema);
+        var merge = new CatalogMerge(start, schema, release);
         if (merge.CompareVersions() is { } wrongVersion)
             return (catalog, [wrongVersion]);
         var next = merge.Run();
@@ -52,7 +52,7 @@ internal sealed class CatalogMerge
     /// <summary>The stored names that a release lacks without a line that says so.</summary>
     public static List<string> Unexplained(TableCatalog catalog, TableSchema schema)
     {
-        var merge = new CatalogMerge(catalog, schema.For(catalog));
+        var merge = new CatalogMerge(catalog, schema.For(catalog), schema);
         merge.Run();
         return merge._unexplained;
     }
@@ -182,6 +182,11 @@ internal sealed class CatalogMerge
         var path = part.PathIn(parent);
         var drop = _drops.Find(step => step.Path == path);
         _lacking.Add(path);
+
+        // This is no rollback. The release's handlers know the property, and would see its default.
+        if (drop is null && !part.IsChoice && parent.Length > 0 && _release.Begins > _catalog.CompleteVersion
+            && _release.Root.WithPaths().Any(later => later.Path == path))
+            return Refuse(part, new LacksInOldRecord(path));
         if (drop is null && !_schema.Unrelated.Contains(Shape.WithoutKeyMarks(path)) && !IsOfQuery(path))
         {
             _unexplained.Add(path);

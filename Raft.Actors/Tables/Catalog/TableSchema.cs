@@ -34,11 +34,18 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
     /// </summary>
     public ImmutableArray<string> Changes { get; init; } = [];
 
-    public static ImmutableArray<string> ChangesBetween(Shape? old, Shape? next) =>
-    [
-        .. PartsOf(old).Except(PartsOf(next)).Select(part => $"-{part}").Take(MostChanges),
-        .. PartsOf(next).Except(PartsOf(old)).Select(part => $"+{part}").Take(MostChanges),
-    ];
+    /// <summary>A part that only one of them has counts without its type, which a later release may widen.</summary>
+    public static ImmutableArray<string> ChangesBetween(Shape? old, Shape? next)
+    {
+        return [.. OnlyIn(old, next).Select(part => $"-{part}"), .. OnlyIn(next, old).Select(part => $"+{part}")];
+
+        static IEnumerable<string> OnlyIn(Shape? one, Shape? other)
+        {
+            var others = PartsOf(other).ToLookup(part => part.Path, part => part.Typed);
+            return PartsOf(one).Where(part => !others[part.Path].Contains(part.Typed))
+                .Select(part => others.Contains(part.Path) ? part.Typed : part.Path).Take(MostChanges);
+        }
+    }
 
     public static TableStep Read(ref CompactReader from)
     {
@@ -59,7 +66,7 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
     /// <summary>Whether a table looks like the result of this migration. A removed part may be back.</summary>
     public bool HasLedTo(Shape? table)
     {
-        var parts = PartsOf(table).ToHashSet();
+        var parts = PartsOf(table).SelectMany(part => new[] { part.Path, part.Typed }).ToHashSet();
         var has = Changes.ToLookup(change => change[0], change => parts.Contains(change[1..]));
         return table is not null && has.Count > 0 && !has['+'].Contains(false)
             && (!has.Contains('-') || has['-'].Contains(false));
@@ -72,9 +79,10 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
 
     public override string ToString() => $"{Kind}({Version}, \"{Path}\")";
 
-    private static IEnumerable<string> PartsOf(Shape? table) =>
+    private static IEnumerable<(string Path, string Typed)> PartsOf(Shape? table) =>
         from one in table?.WithPaths() ?? []
-        select $"{FieldHash.Empty.And(one.Path).And(one.Shape.Type).And(one.Shape.IsNullable).Value >> 32:x8}";
+        let path = FieldHash.Empty.And(one.Path)
+        select ($"{path.Value >> 32:x8}", $"{path.And(one.Shape.Type).And(one.Shape.IsNullable).Value >> 32:x8}");
 }
 
 /// <summary>An index of a table.</summary>

@@ -45,7 +45,7 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
 
     /// <summary>
     /// The <see cref="RaftOnceAttribute"/> receipt of the command that it takes back, which goes with that command's
-    /// rows; or empty. Otherwise a repeated request would succeed and store nothing. See <see cref="Receipts.NameIn"/>.
+    /// rows; or empty. Otherwise a repeated request would succeed and store nothing. See <see cref="Receipts.UndoOf"/>.
     /// </summary>
     public ReadOnlyMemory<byte> Receipt { get; init; }
 

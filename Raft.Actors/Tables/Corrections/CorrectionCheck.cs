@@ -86,7 +86,8 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         if (steps.Find(step => step.Version > complete) is { } pending)
             throw new FormatException(
                 $"{table} takes no corrections until version {pending.Version} is activated and complete, because that "
-                + "changes its rows");
+                + "changes its rows. To undo an earlier mistake, roll the release back first, because raft undo does "
+                + "not cross an activation");
         if (version > complete)
             throw new FormatException($"it is for version {version} of the tables, and they have version {complete}");
         if (steps.Where(Catalog.Steps.Contains).MaxBy(step => step.Version) is not { } last || version >= last.Version)

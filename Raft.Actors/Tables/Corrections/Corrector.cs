@@ -27,6 +27,8 @@ internal sealed class Corrector(
         ? $"{CommandName} by {order.User}: {_request.Reason}"
         : "a trial of corrections";
 
+    public static bool IsNameOfOne(string name) => name.StartsWith($"{CommandName} by ", StringComparison.Ordinal);
+
     /// <summary>Returns the bytes of a <see cref="CorrectionAnswer"/>.</summary>
     /// <exception cref="CommandFailedException">The line must wait, for example for room on the disks.</exception>
     public ReadOnlyMemory<byte> Run()
@@ -133,7 +135,7 @@ internal sealed class Corrector(
                 row.Access.Set(row.Key, row.Value);
         }
 
-        Receipts.Remove(tables.Rows, _request.Lines[0].Receipt);
+        Receipts.Undo(tables.Rows, _request.Lines[0].Receipt);
         receipt.Keep(default);
         tables.CheckSize(more: 1024);           // the name and the reply
         TableGrowth.Check(tables, savepoint, PendingWork.Empty with { Touched = [] });

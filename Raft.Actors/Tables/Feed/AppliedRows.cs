@@ -65,27 +65,33 @@ internal sealed class AppliedRows(CatalogBinding binding, TableRelease release) 
             .. from change in _rows
                where change.Row.Name.Span.StartsWith(bound.Stored.Prefix)
                let row = TableRow.Of(change.Row)
+               let stored = Read(bound.Complete(row), bound.Row, (converter?.Former ?? own).RowType)
+
+               // No reader can have a row on which the migration fails, and removing it is a way to go on.
+               where !change.IsRemoved || converter?.CanConvert(stored) != false
                select new RaftRowChange<TKey, TRow>(
-                   (TKey)Read(row.Key, bound.Key, typeof(TKey), null),
-                   (TRow)Read(bound.Complete(row), bound.Row, (converter?.Former ?? own).RowType, converter),
-                   change.IsRemoved),
+                   (TKey)Read(row.Key, bound.Key, typeof(TKey)),
+                   (TRow)Readable(bound.Row, () => converter?.Convert(stored) ?? stored), change.IsRemoved),
         ];
     }
 
-    private object Read(ReadOnlyMemory<byte> json, ShapePair shapes, Type type, RowConverter? converter)
+    private static object Readable(ShapePair shapes, Func<object> read)
     {
         try
         {
-            var (value, problem) = release.Format.Read(
-                "", shapes.KnowsAll ? json : StoredJson.Project(json, shapes).Json, type);
-            return value is null ? throw Unreadable(problem) : converter?.Convert(value) ?? value;
+            return read();
         }
         catch (CommandFailedException unknown)
         {
-            throw Unreadable(unknown.Message);
+            throw new InvalidOperationException(
+                $"This release cannot read a row of {shapes.Stored.Name}: {unknown.Message}");
         }
-
-        InvalidOperationException Unreadable(string why) =>
-            new($"This release cannot read a row of {shapes.Stored.Name}: {why}");
     }
+
+    private object Read(ReadOnlyMemory<byte> json, ShapePair shapes, Type type) => Readable(shapes, () =>
+    {
+        var (value, problem) =
+            release.Format.Read("", shapes.KnowsAll ? json : StoredJson.Project(json, shapes).Json, type);
+        return value ?? throw new CommandFailedException(problem);
+    });
 }

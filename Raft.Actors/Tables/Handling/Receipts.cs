@@ -12,6 +12,7 @@ internal sealed class Receipts(
     TableTransaction tables, Row key, string keyText, StoredMessage command, long clockMs, long keepMs)
 {
     private const byte ByKey = 0, ByEnd = 1;
+    private const byte Frees = 0, Restores = 1;
     private const int MaxRemoved = 2000;
 
     private Row? _old;
@@ -57,24 +58,45 @@ internal sealed class Receipts(
     {
         foreach (var row in Expired(rows, clockMs).Take(MaxRemoved).TakeWhile(_ => rows.Changes.Bytes < maxBytes))
         {
-            Remove(rows, row);
+            rows.Delete(row);
+            rows.Put(FirstRow(row));
             rows.Put(MetaRows.Key(MetaKind.Expired).With(row.Value));
         }
     }
 
     /// <summary>
-    /// Names the receipt that a result has stored, or is empty. The name has the receipt's end, so it means no later
-    /// one for the same key.
+    /// The order that takes back what a result has done to the receipt of a command, or empty. It names the second row,
+    /// which has the receipt's end, so it means no later receipt for the same key.
     /// </summary>
-    public static ReadOnlyMemory<byte> NameIn(Row[] result) => Array.Find(result, row =>
-            row.Table.Number == TableHead.Receipts.Number && row is { IsDeleted: false, Name.Span: [ByEnd, ..] })
-        ?.Name ?? default;
+    public static ReadOnlyMemory<byte> UndoOf(Row[] result) => Array.Find(result, row =>
+            row.Table.Number == TableHead.Receipts.Number && row is { IsDeleted: false, Name.Span: [ByEnd, ..] }
+            && FirstRow(row).Name.Span is not [ByKey, 0, ..]) is { } second
+        ? IsFreed(second) ? [Restores, .. second.Name.Span[..^1]] : (byte[])[Frees, .. second.Name.Span]
+        : default(ReadOnlyMemory<byte>);
 
-    /// <summary>Removes the receipt with such a name, if there is one.</summary>
-    public static void Remove(RowTransaction rows, ReadOnlyMemory<byte> name)
+    /// <summary>
+    /// Carries out such an order. A freed receipt waits until its end, in case that undo is taken back too. Its row
+    /// sorts like the second one, but has one more byte, so that its expiry removes no later receipt.
+    /// </summary>
+    public static void Undo(RowTransaction rows, ReadOnlyMemory<byte> order)
     {
-        if (name.Span is [ByEnd, ..] && rows.Find(Row.Key(TableHead.Receipts, name)) is { } second)
-            Remove(rows, second);
+        if (order.Span is not [var kind, ByEnd, ..])
+            return;
+        var (second, freed) =
+            (Row.Key(TableHead.Receipts, order[1..]), Row.Key(TableHead.Receipts, (byte[])[.. order.Span[1..], 0]));
+        if (kind == Frees && rows.Find(second) is { } end && rows.Find(FirstRow(end)) is { } first)
+        {
+            rows.Delete(first);
+            rows.Delete(end);
+            rows.Put(freed.With(first.Value));
+        }
+        else if (kind == Restores && rows.Find(freed) is { } waiting
+            && FirstRow(second.With(waiting.Value)) is var key && rows.Find(key) is null)
+        {
+            rows.Delete(waiting);
+            rows.Put(key.With(waiting.Value));
+            rows.Put(second.With(new CompactWriter().Number(EndOf(waiting)).Written));
+        }
     }
 
     /// <summary>Whether the key has been used, and its time has not ended.</summary>
@@ -127,10 +149,14 @@ internal sealed class Receipts(
         var other => other == JsonValueKind.Null,
     };
 
-    private static void Remove(RowTransaction rows, Row second)
+    private static Row FirstRow(Row second) =>
+        Row.Key(TableHead.Receipts, second.Name[EndingAt(EndOf(second)).Length..]);
+
+    private static bool IsFreed(Row second)
     {
-        rows.Delete(second);
-        rows.Put(Row.Key(TableHead.Receipts, second.Name[EndingAt(EndOf(second)).Length..]));
+        var from = new CompactReader(second.Value);
+        from.Number();                          // its end
+        return !from.Complete;
     }
 
     private static long EndOf(Row either) => new CompactReader(either.Value).Number();

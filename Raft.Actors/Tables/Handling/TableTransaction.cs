@@ -129,10 +129,13 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     public Row? Charge(Row? row)
     {
         (_readRows, _readBytes) = (_readRows + 1, _readBytes + (row?.Value.Length ?? 0));
-        return IsInBackground || (_readRows <= TableLimits.ReadRows && _readBytes <= TableLimits.ReadBytes)
+
+        // A migration that splits a row sets one for each of its items. The size of its result limits that.
+        var mostRows = Copying is null ? TableLimits.ReadRows : 20 * TableLimits.ReadRows;
+        return IsInBackground || (_readRows <= mostRows && _readBytes <= TableLimits.ReadBytes)
             ? row
             : throw Fail(new(
-                $"the handler reads more than {TableLimits.ReadRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
+                $"the handler reads more than {mostRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
                 + "index or pages, or register a query with inBackground: true"));
     }
 

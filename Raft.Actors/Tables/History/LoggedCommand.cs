@@ -45,7 +45,7 @@ internal sealed record LoggedCommand(
 
     public bool IsBackground => Name == TableChore.Name;
 
-    public bool IsCorrection => Name.StartsWith($"{Corrector.CommandName} by ", StringComparison.Ordinal);
+    public bool IsCorrection => Corrector.IsNameOfOne(Name);
 
     /// <summary>The rows that users see, without those that the library has only copied or written anew.</summary>
     public List<LoggedRow> Rows => field ??=
@@ -66,8 +66,8 @@ internal sealed record LoggedCommand(
             && change.Second is not { IsDeleted: false }
         select change.First.Name;
 
-    /// <summary>Its <see cref="RaftOnceAttribute"/> receipt, or empty. A correction keeps its own.</summary>
-    public ReadOnlyMemory<byte> Receipt => IsCorrection ? default : Receipts.NameIn(Result.Rows);
+    /// <summary>See <see cref="Receipts.UndoOf"/>.</summary>
+    public ReadOnlyMemory<byte> Receipt => Receipts.UndoOf(Result.Rows);
 
     /// <summary>The timers and effects that it has begun or ended, each as a part of a sentence.</summary>
     public IEnumerable<string> Work =>

@@ -13,33 +13,39 @@ internal sealed class MigrationSurvey
     private readonly Migration _migration;
     private readonly TableState _before;
 
-    // Of the properties that the new rows have with a default: those without a value in any old row, and the others.
+    // Of the properties that both forms have with a default: those without a value in any old row, and the others.
     private readonly HashSet<string> _unused, _valued = [];
     private readonly SortedSet<string> _discarded = new(StringComparer.Ordinal);
     private (long Rows, string? First) _lossy;
-    private long _rows;
 
     /// <param name="migration">The migration.</param>
     /// <param name="before">The state before its switch, which has its source.</param>
     public MigrationSurvey(Migration migration, TableState before)
     {
         (_migration, _before) = (migration, before with { Jobs = [] });
-        var stored = RowShapeOf(Source).WithPaths().Select(part => part.Path);
         _unused =
         [
-            .. migration.Targets.SelectMany(table => table.Shape.Parts[1].WithPaths())
-                .Where(part => part.Shape.Default is not null).Select(part => part.Path).Intersect(stored),
+            .. from old in RowShapeOf(Source).WithPaths()
+               join next in migration.Targets.SelectMany(table => table.Shape.Parts[1].WithPaths())
+                   on NameOf(old.Path) equals NameOf(next.Path)
+               where old.Shape.Default is not null && next.Shape.Default is not null
+               select NameOf(old.Path),
         ];
     }
 
     public BoundTable Source => _before.Binding[_migration.Source.Name];
+
+    public TableAccess[] Targets => _migration.Targets;
+
+    /// <summary>The number of the source's rows so far.</summary>
+    public long Rows { get; private set; }
 
     private string Subject => $"The migration of {_migration.Source.Name} to version {_migration.Version}";
 
     /// <summary>Takes a row of the source. Returns why no command could save it before the switch, or null.</summary>
     public string? Old(Row row)
     {
-        _rows++;
+        Rows++;
         _valued.UnionWith(TakeValued(_unused, Source, row));
         if (_migration.Converter?.RoundTrip(new(new(default), _before), row) is not var (discarded, problem))
             return null;
@@ -61,19 +67,27 @@ internal sealed class MigrationSurvey
     /// <summary>What it has done that no migration is meant to do, or null.</summary>
     /// <param name="newRows">The number of rows in the new tables.</param>
     public string? Failure(long newRows) =>
-        _rows > 0 && newRows == 0 ? $"{Subject} sets no row, and would erase {_rows}. To erase a table, use Drop"
+        Rows > 0 && newRows == 0 ? $"{Subject} sets no row, and would erase {Rows}. To erase a table, use Drop"
         : MissesValues ? $"{Subject} would erase every value of {NamesOf(_valued)}. Pass that on in your functions, "
             + "or remove it from the new record"
         : null;
 
     /// <summary>What it gives up, perhaps on purpose.</summary>
     /// <param name="newRows">The number of rows in the new tables.</param>
-    public IEnumerable<string> Losses(long newRows)
+    /// <param name="oldRows">The number in all the sources of those tables.</param>
+    public IEnumerable<string> Losses(long newRows, long oldRows)
     {
-        if (newRows < _rows)
-            yield return $"{Subject} turns {_rows} rows into {newRows}";
+        if (newRows < oldRows)
+            yield return oldRows == Rows ? $"{Subject} turns {Rows} rows into {newRows}"
+                : $"The merge of version {_migration.Version} turns {oldRows} rows into {newRows}";
+
+        // Without back, only the names can show what has no place any more.
+        var names = _migration.Targets.SelectMany(table => table.Shape.Flatten()).Select(part => part.Name);
+        if (_migration.Converter is null && Source.Row.Stored.Parts.Where(part => !part.IsChoice)
+            .Select(part => part.Name).Except(names).ToList() is [_, ..] homeless)
+            yield return $"{Subject} has no new property named {NamesOf(homeless)}. Check that it keeps those values";
         if (_lossy.Rows > 0)
-            yield return $"{Subject} discards or rounds {NamesOf(_discarded)} in {_lossy.Rows} of {_rows} rows, such "
+            yield return $"{Subject} discards or rounds {NamesOf(_discarded)} in {_lossy.Rows} of {Rows} rows, such "
                 + $"as {_lossy.First}";
         var kept = _migration.Targets.SelectMany(table => table.Indexes).Where(one => one.Index.IsUnique).ToList();
         foreach (var (index, _) in Source.Indexes)
@@ -89,8 +103,11 @@ internal sealed class MigrationSurvey
     /// <summary>Without a name, so that paths begin at the row.</summary>
     private static Shape RowShapeOf(BoundTable table) => table.Row.Stored with { Name = "" };
 
+    /// <summary>A split moves properties to another depth, so there only the last name counts.</summary>
+    private string NameOf(string path) => _migration.Converter is null ? path[(path.LastIndexOf('.') + 1)..] : path;
+
     /// <summary>Removes from some paths those at which a row has another value than the default.</summary>
-    private static List<string> TakeValued(HashSet<string> paths, BoundTable table, Row row)
+    private List<string> TakeValued(HashSet<string> paths, BoundTable table, Row row)
     {
         if (paths.Count == 0)
             return [];
@@ -101,7 +118,7 @@ internal sealed class MigrationSurvey
                    .RecordsIn(StoredJson.Parse(table.Complete(TableRow.Of(row))))
                let variant = found.Place.VariantOf(found.Value)
                from part in variant.Properties
-               let path = part.PathIn(variant.Path)
+               let path = NameOf(part.PathIn(variant.Path))
                where paths.Contains(path) && !StoredJson.IsDefault(found.Value.GetProperty(part.Name), variant, part)
                select path,
         ];

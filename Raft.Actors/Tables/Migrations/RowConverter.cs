@@ -55,6 +55,8 @@ internal sealed class RowConverter
         return ChangedIndex(old, row) is { } problem ? throw new CommandFailedException(problem) : row;
     }
 
+    public bool CanConvert(object old) => TryCall(_convert, old) is { } row && ChangedIndex(old, row) is null;
+
     /// <summary>
     /// Refuses to rely on the shared indexes if the function changes their values in one of the first rows. A search
     /// could not notice that by itself, because it would not find such a row. Only a dry run looks at all rows.

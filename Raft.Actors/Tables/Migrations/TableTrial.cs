@@ -58,9 +58,9 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         var surveys = release.Migrations.All
             .Where(one => one.Version > _state.Binding.Catalog.CompleteVersion
                 && one.Version <= _state.Binding.Catalog.Version)
-            .Select(one => (Migration: one, Survey: new MigrationSurvey(one, _state))).ToList();
-        foreach (var progress in surveys.SelectMany(one => Survey(one.Survey, scratch)).Concat(RunJobs(scratch))
-            .Concat(surveys.SelectMany(one => Compare(one.Migration, one.Survey, scratch))))
+            .Select(one => new MigrationSurvey(one, _state)).ToList();
+        foreach (var progress in surveys.SelectMany(one => Survey(one, scratch)).Concat(RunJobs(scratch))
+            .Concat(surveys.SelectMany(one => Compare(one, surveys, scratch))))
             yield return progress;
 
         // A migration has read each row of its sources, and has checked each row that it has written.
@@ -112,11 +112,12 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         });
 
     /// <summary>After a failure, the new tables lack rows anyway.</summary>
-    private IEnumerable<string> Compare(Migration migration, MigrationSurvey survey, ScratchRows<TableHead> scratch)
+    private IEnumerable<string> Compare(
+        MigrationSurvey survey, List<MigrationSurvey> all, ScratchRows<TableHead> scratch)
     {
         if (_failures.Count > 0)
             yield break;
-        var targets = Array.ConvertAll(migration.Targets, table => _state.Binding[table.Name]);
+        var targets = Array.ConvertAll(survey.Targets, table => _state.Binding[table.Name]);
         foreach (var progress in targets.SelectMany(table => InSteps(
             RowsIn(scratch, table.Stored).TakeWhile(_ => survey.MissesValues), $"comparing {table.Stored.Name}",
             SizeOf(scratch, table.Stored).Bytes, row => survey.New(table, row))))
@@ -124,7 +125,8 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         var newRows = targets.Sum(table => SizeOf(scratch, table.Stored).Rows);
         if (survey.Failure(newRows) is { } failure)
             Note(_failures, failure);
-        foreach (var loss in survey.Losses(newRows))
+        var oldRows = all.Where(one => one.Targets.Intersect(survey.Targets).Any()).Sum(one => one.Rows);
+        foreach (var loss in survey.Losses(newRows, oldRows))
             Note(_losses, loss);
     }
 

@@ -8,6 +8,8 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal static class UnconvertedValues
 {
+    private const int MostTries = 256;
+
     /// <summary>Returns the JSON to store, and whether it has each value that the command has left.</summary>
     /// <param name="stored">The row before the command.</param>
     /// <param name="seen">The same after the migration and <c>back</c>.</param>
@@ -31,6 +33,18 @@ internal static class UnconvertedValues
             return whole;
         var (kept, differing) = (new HashSet<string>(), new Dictionary<string, JsonElement>());
         Mixed();
+
+        // Values that the migration merges fit only together. So first look for the few that the command has changed.
+        string[] droppable = [.. differing.Where(one => !(keepsLists && HasRecords(one.Value))).Select(one => one.Key)];
+        foreach (var dropped in Enumerable.Range(1, droppable.Length).SelectMany(size => Subsets(droppable, size))
+            .Take(MostTries))
+        {
+            kept = [.. differing.Keys.Except(dropped)];
+            if (Mixed() is var mixed && fits(mixed))
+                return mixed;
+        }
+
+        kept = [];
         foreach (var (path, value) in differing.ToList())
         {
             if (kept.Add(path) && !fits(Mixed()) && !(keepsLists && HasRecords(value)))
@@ -62,6 +76,11 @@ internal static class UnconvertedValues
             to.WriteEndObject();
         }
     }
+
+    private static IEnumerable<string[]> Subsets(string[] all, int size) => size == 0 ? [[]] :
+        from first in Enumerable.Range(0, all.Length - size + 1)
+        from rest in Subsets(all[(first + 1)..], size - 1)
+        select (string[])[all[first], .. rest];
 
     private static bool Merge(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)
     {

@@ -94,7 +94,7 @@ internal sealed class UndoVerb : Verb
         private readonly long? _unitEndMs =
             to.UtcMs % 60_000 == 0 ? to.UtcMs + 60_000 : to.UtcMs % 1000 == 0 ? to.UtcMs + 1000 : null;
 
-        private long _undone, _kept, _split, _justAfter, _withIds;
+        private long _undone, _kept, _split, _justAfter, _withIds, _repairs;
 
         public long Lines { get; private set; }
 
@@ -125,7 +125,9 @@ internal sealed class UndoVerb : Verb
                 Lines += corrections.Count;
                 _undone += step.Obstacle is null ? 1 : 0;
                 _kept += step.Obstacle is null ? 0 : 1;
-                _withIds += corrections is [.., { Receipt.IsEmpty: false }] ? 1 : 0;
+                var isCorrection = Corrector.IsNameOfOne(step.Name);
+                _withIds += !isCorrection && corrections is [.., { Receipt.IsEmpty: false }] ? 1 : 0;
+                _repairs += isCorrection && corrections.Count > 0 ? 1 : 0;
                 _split += corrections.Count > 1 ? 1 : 0;
             }
         }
@@ -143,6 +145,9 @@ internal sealed class UndoVerb : Verb
             if (_withIds > 0)
                 WriteError(line, $"the file also frees the [RaftOnce] ids of {_withIds} commands, so those requests "
                     + "run again if they are repeated");
+            if (_repairs > 0 && _kept > 0)
+                WriteError(line, $"the file takes back {_repairs} corrections although some commands stay, so it may "
+                    + "bring back damage that those have repaired. Delete such lines before you first apply it");
             if (_split > 0)
                 WriteError(line, $"{_split} of the commands need several lines, because their rows exceed the size of "
                     + "one command. Each line applies by itself, so a conflict leaves its command partly undone");

@@ -42,11 +42,13 @@ internal sealed class ExportDatabase : IDisposable
     public void Run(string sql) => Check(raw.sqlite3_exec(_handle, sql));
 
     /// <summary>Prepares an <c>INSERT</c> with a parameter for each column.</summary>
-    public sqlite3_stmt PrepareInsert(string table, int columns)
+    public sqlite3_stmt PrepareInsert(string table, int columns) =>
+        Prepare($"INSERT INTO {SqlNames.Quote(table)} VALUES ({string.Join(", ", Enumerable.Repeat('?', columns))})");
+
+    public sqlite3_stmt Prepare(string sql)
     {
-        var sql = $"INSERT INTO {SqlNames.Quote(table)} VALUES ({string.Join(", ", Enumerable.Repeat('?', columns))})";
-        Check(raw.sqlite3_prepare_v2(_handle, sql, out var insert));
-        return insert;
+        Check(raw.sqlite3_prepare_v2(_handle, sql, out var statement));
+        return statement;
     }
 
     /// <summary>Executes a prepared statement, and sets its parameters to null again.</summary>

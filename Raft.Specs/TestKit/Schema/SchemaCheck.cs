@@ -17,6 +17,12 @@ internal static class SchemaCheck
         var schema = WithoutQueries(release.Schema);
         if (stored is [.., var last])
             Declare(last, schema);
+        if (stored is [var oldest, ..] && oldest.Steps.FirstOrDefault(step =>
+            step.Kind == StepKind.Migrate && step.Version <= oldest.Version && schema.Steps.Contains(step)) is { } used)
+            throw new RaftCatalogException(
+                $"The migration of {used.Path} to version {used.Version} would never run, because that version is "
+                + $"complete. Write Succeeds({stored[^1].Version}), and give it the next version. If you are reverting "
+                + "a commit, revert the schema file too.");
         var stages = new List<TableCatalog>();
         var first = Math.Max(schema.Oldest, stored.FirstOrDefault()?.Version ?? 0);
         for (var version = first; version <= schema.Newest; version++)

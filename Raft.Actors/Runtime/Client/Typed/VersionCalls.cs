@@ -84,9 +84,10 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
     /// <summary>Lets the leader of tables try the steps of a version on each row. Null for other groups.</summary>
     private async Task<TrialReport?> Try(RaftClient group, int version, CancellationToken cancel)
     {
-        if (await VersionsOf(group, timeout, cancel).ConfigureAwait(false) is not { Fills: not null } before
-            || (before.Active >= version && before.Fills == 0))
+        if (await VersionsOf(group, timeout, cancel).ConfigureAwait(false) is not { Fills: not null } before)
             return null;
+        if (before.Active >= version && before.Fills == 0)
+            return new(null, [], [$"No row was tried: version {version} is complete, so its steps never run again."]);
         var query = new TrialRequest(version, Random.Shared.NextInt64(1, long.MaxValue)).Write();
         while (true)
         {

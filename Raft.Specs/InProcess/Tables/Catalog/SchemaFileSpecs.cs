@@ -92,6 +92,7 @@ public sealed class SchemaFileSpecs : IDisposable
         Assert.Contains("Version 2 is active", Refusal(Of<Decimals>()));
         Accept(Of<Decimals>((release, _) => release.Follows(2)));
         Assert.DoesNotContain("Cents", File.ReadAllText(FilePath));
+        Assert.Contains("would never run", Refusal(Migrating<First, Decimals>()));
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class RunbookQuerySpecs : IDisposable
             return false;
         }
 
-        _right[key] = now is not null && random.Next(4) == 0 ? null : new(100 + step, now?.Edits ?? 0);
+        _right[key] = random.Next(4) == 0 ? null : new(100 + step, now?.Edits ?? 0);
         Write(key, isLate ? "reprice" : "correction by eve: incident 12", time, _right[key]);
         return true;
     }

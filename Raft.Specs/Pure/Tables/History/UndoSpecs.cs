@@ -133,6 +133,38 @@ public sealed class UndoSpecs : HistoryBench
     }
 
     [Fact]
+    public void Undoing_that_undo_uses_the_id_up_again_and_a_freed_receipt_ends_no_later_one()
+    {
+        var runs = 0;
+        Deploy<int>((release, table) => release.On((Pay pay) =>
+        {
+            table.Set(pay.Id, ++runs);
+            return runs;
+        }));
+        BackUp(0);
+        BatchUtcMs = Wrong * 1000;
+        Send(new Pay(1));
+        UndoTheLast();
+        UndoTheLast();
+        Assert.Equal(1, Send(new Pay(1)));
+
+        UndoTheLast();
+        ClockMs += TimeSpan.MillisecondsPerHour;
+        Assert.Equal(2, Send(new Pay(1)));
+        ClockMs += (long)(23.5 * TimeSpan.MillisecondsPerHour);
+        FinishChores();
+
+        Assert.Equal(2, Send(new Pay(1)));
+
+        void UndoTheLast()
+        {
+            var line = Undo()[0].Lines[0];
+            History = line.History;
+            Commit(new CorrectionOrder("ana", 1, new(CorrectionMode.Apply, "undo", [line])).Write());
+        }
+    }
+
+    [Fact]
     public void The_timers_of_a_command_are_listed()
     {
         var items = Start<int>();

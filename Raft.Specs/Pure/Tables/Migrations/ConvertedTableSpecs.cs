@@ -111,6 +111,44 @@ public sealed class ConvertedTableSpecs : TableBench
     }
 
     [Fact]
+    public void Of_two_merged_pairs_the_one_that_a_command_has_left_keeps_both_its_values()
+    {
+        RaftTable<int, Pairs> old = null!;
+        RaftTable<int, Sums> sums = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, Pairs>("sums"));
+        Do(() => old.Set(1, new(1, 2, 30, 40)));
+        Deploy<OrderV1>((release, _) => release.Migrates(
+            sums = release.Has<int, Sums>("sums"), (Pairs one) => new Sums(one.A + one.B, one.C + one.D),
+            one => new Pairs(one.First, 0, one.Second, 0)));
+
+        Do(() => sums.Set(1, new(5, 70)));
+
+        Deploy<OrderV1>((release, _) => old = release.Has<int, Pairs>("sums"));
+        Assert.Equal(new(5, 0, 30, 40), Read(() => old[1]));
+    }
+
+    [Fact]
+    public void A_stored_property_that_only_the_new_record_has_is_no_rollback()
+    {
+        Deploy<Extended>();
+
+        Deploy<Extended>((release, orders) => release.Migrates(
+            orders, (OrderV1 old) => new Extended(old.Customer, old.Cents, old.Note), _ => default!));
+
+        Assert.StartsWith("'items.Extra' is stored, and the old record of the migration lacks it", Engine.Mismatch);
+    }
+
+    [Fact]
+    public void The_feed_passes_over_the_removal_of_a_row_on_which_the_function_fails()
+    {
+        var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
+
+        Do(() => Array.ForEach([4, 5], key => orders.Remove(key)));
+
+        Assert.Equal(4, Assert.Single(((AppliedRows)Engine.Active.Shown).Of<int, Order>("items")).Key);
+    }
+
+    [Fact]
     public void A_row_that_is_added_beyond_the_end_and_removed_while_the_copy_is_stuck_stays_away()
     {
         var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
@@ -376,6 +414,10 @@ public sealed class ConvertedTableSpecs : TableBench
     private sealed record BasketV1(string Owner, ImmutableArray<OrderV1> Orders);
 
     private sealed record Basket(Guid Owner, ImmutableArray<int> Cents);
+
+    private sealed record Pairs(int A, int B, int C, int D);
+
+    private sealed record Sums(int First, int Second);
 
     private sealed record Card(string First, string Last, string Fax);
 

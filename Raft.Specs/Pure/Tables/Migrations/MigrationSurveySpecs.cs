@@ -57,7 +57,21 @@ public sealed class MigrationSurveySpecs : TableBench
         Assert.Contains("sets no row, and would erase 10", Assert.Single(Try().Failures));
 
         DeployCopy(key => key > 3);
-        Assert.EndsWith("turns 10 rows into 7", Assert.Single(Try().Losses));
+        Assert.Collection(
+            Try().Losses, loss => Assert.EndsWith("turns 10 rows into 7", loss),
+            loss => Assert.Contains("no new property named Cents.", loss));
+    }
+
+    [Fact]
+    public void A_split_that_forgets_a_nested_property_fails()
+    {
+        Deploy(release =>
+        {
+            var lines = release.Has<int, Line>("lines");
+            release.Copies(release.Had<int, OrderV1>(), [lines], (key, old) => lines.Set(key, new(old.Lines[0].Code)));
+        });
+
+        Assert.Contains("would erase every value of Count.", Assert.Single(Try().Failures));
     }
 
     [Fact]

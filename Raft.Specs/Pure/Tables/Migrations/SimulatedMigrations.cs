@@ -150,6 +150,21 @@ internal sealed class SimulatedMigrations(
         cluster.Restart(node);
     }
 
+    /// <summary>It reads the rows that the node has in memory, and must leave no trace in them.</summary>
+    private void DryRun(TableEngine engine)
+    {
+        using var trial = engine.Try(_newest, _cluster.Settings.MaxCommandBytes);
+        try
+        {
+            while (trial.Step().Progress is not null)
+                seen?.Add("a dry run");
+        }
+        catch (Exception damage) when (damage is IOException or InvalidDataException)
+        {
+            // An earlier fault has flipped a bit, which the node finds by itself.
+        }
+    }
+
     private void RollOut(SimulatedCluster cluster, ShopRelease release)
     {
         _deployed = release;
@@ -169,6 +184,8 @@ internal sealed class SimulatedMigrations(
             for (var left = 60; left > 0 && cluster.Leader is { } leader; left--)
             {
                 cluster.Ask(leader, Frame(Command(_random)));
+                if (left == 45 && _running[leader.Id] is { IsOpen: true } replica)
+                    DryRun(replica.Engine);
                 if (left % 10 == 0)
                     cluster.Ask(AnyNode(), cluster.Query(_random, ReadConsistency.Stale));
                 cluster.Run(TimeSpan.FromMilliseconds(_random.Next(20)));

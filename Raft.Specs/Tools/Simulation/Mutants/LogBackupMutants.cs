@@ -49,7 +49,7 @@ internal static class LogBackupMutants
         new("log backup: undo brings back a row that was removed again", nameof(TableAccess),
             "tables.MissesRemoval(name);", "") { Spec = Undone },
         new("log backup: an undone request keeps its receipt", nameof(Corrector),
-            "Receipts.Remove(tables.Rows, _request.Lines[0].Receipt);", "") { Spec = Undone },
+            "Receipts.Undo(tables.Rows, _request.Lines[0].Receipt);", "") { Spec = Undone },
         new("log backup: a group that has gone back continues the files", nameof(ShardCopy),
             "LogFile.CheckOf(first) != stored.Check", "stored.Check == 0") { Spec = nameof(PutBackSpecs) },
         new("log backup: extra backups rotate the old ones away", nameof(BackupRotation),

@@ -16,6 +16,8 @@ internal static class MigrationMutants
             "isWhole && Gives(old)", "isWhole") { Spec = Simulated },
         new("migrations: the round trip is checked in memory", nameof(RowConverter),
             "Parse(Format.WriteValue(old, Former.RowType, refusesNull: false))", "old") { Spec = Converted },
+        new("migrations: a dry run shares its rows with the node", "ScratchRows",
+            "new(row.Table, row.Name, row.Number, row.Value)", "row") { Spec = Simulated },
         new("migrations: a used version is skipped", nameof(CatalogMerge),
             "step.Version <= _catalog.CompleteVersion", "step.Version < 0") { Spec = Converted },
         new("migrations: a forgotten property passes the dry run", nameof(MigrationSurvey),

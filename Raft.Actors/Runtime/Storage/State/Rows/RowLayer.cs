@@ -54,7 +54,7 @@ internal sealed class RowLayer
     /// <summary>
     /// Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.
     /// </summary>
-    /// <param name="row">The row.</param>
+    /// <param name="row">The row. No other layer may have this object, because it notes what the row hides.</param>
     /// <param name="isNew">Whether the state has no row with this key.</param>
     /// <returns>The row of this layer that it replaces, or null.</returns>
     public Row? Put(Row row, bool isNew)

@@ -33,8 +33,8 @@ internal sealed class ScratchRows<THead> : IDisposable
             DurableFile.DeleteFolder(FolderIn(parent));
     }
 
-    /// <summary>Adds a row whose key is new.</summary>
-    public void Add(Row row) => _rows.Rows.Put(row);
+    /// <summary>Adds a row whose key is new. It copies the object, which a running node's layer may have.</summary>
+    public void Add(Row row) => _rows.Rows.Put(new(row.Table, row.Name, row.Number, row.Value));
 
     /// <summary>Replaces all rows by those of a whole image.</summary>
     public void Restore(Stream image) => _rows.Restore(image, ++_commits);

@@ -236,6 +236,25 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    public async Task It_also_has_the_removal_of_a_row_that_was_gone_already()
+    {
+        _users = new UserTables(_ward, 1, Hocon("1h"), () => Release(
+            email => email, (release, users) => release.On((Erase erase) => users.Remove(erase.Key))));
+        _ward.Pass(30);
+        Write(1);
+        var (since, file) = (Now, NewFile());
+        foreach (var key in (int[])[0, 0, 7])
+            _users.Get(client => client.Send(new Erase(key)), _ward.Leader);
+        _ward.Pass(20);
+
+        await Raft(0, "export", Place, "--changes-since", since, "--output", file);
+
+        Assert.Equal(
+            "0 \"ana\" 1|0 1",
+            Query(file, "SELECT group_concat(concat_ws(' ', key_json, before, after, version), '|') FROM _changes"));
+    }
+
+    [Fact]
     public async Task Undo_lists_what_it_cannot_take_back_and_names_the_commands_of_a_range()
     {
         Start(nodes: 1);
@@ -322,4 +341,7 @@ public sealed class LogBackupSpecs : IDisposable
         await Raft(0, ["export", Place, "--output", file, .. options]);
         return Query(file, "SELECT count(*) FROM users");
     }
+
+    [RaftType("erase")]
+    private sealed record Erase(int Key) : IRaftCommand<bool>;
 }
