@@ -15,7 +15,7 @@ internal sealed class CodeGraph(ISymbol start)
 {
     private readonly ConcurrentQueue<(ISymbol From, ISymbol To)> _edges = new();
     private readonly ConcurrentQueue<(ISymbol Function, bool IsReplicated, Access Access)> _handlers = new();
-    private readonly ConcurrentQueue<ISymbol> _conversions = new(), _ofTables = new();
+    private readonly ConcurrentQueue<ISymbol> _conversions = new(), _ofTables = new(), _migrations = new();
     private readonly ConcurrentQueue<
         (ISymbol Owner, DiagnosticDescriptor Rule, Location At, string Name, ISymbol? Suspect)> _mistakes = new();
 
@@ -94,6 +94,7 @@ internal sealed class CodeGraph(ISymbol start)
         var replicated = Reach(edges, _handlers.Where(one => one.IsReplicated).Select(one => one.Function)
             .Concat(Roots.TypesIn(_states, _declared)).Append(start));
         var (converting, ofTables) = (Reach(edges, _conversions), Reach(edges, _ofTables));
+        var migrating = Reach(edges, _migrations);
         foreach (var (owner, broken, at, name, suspect) in _mistakes)
         {
             if (suspect is not null && !confirmed.Contains(suspect))
@@ -103,6 +104,8 @@ internal sealed class CodeGraph(ISymbol start)
                     Diagnostic.Create(converting.Contains(owner) ? Rules.InConversion(broken) : broken, at, name));
             else if (ofTables.Contains(owner) && !TableCode.IsCaptured(owner) && Rules.InTables(broken) is { } advised)
                 context.ReportDiagnostic(Diagnostic.Create(advised, at, name));
+            else if (migrating.Contains(owner) && broken.Equals(Rules.TimeZone))
+                context.ReportDiagnostic(Diagnostic.Create(broken, at, name));
         }
 
         foreach (var allowed in new[] { Access.Read, Access.None })
@@ -219,6 +222,9 @@ internal sealed class CodeGraph(ISymbol start)
 
     private void AddHandler(IInvocationOperation call)
     {
+        // Any node converts rows, so their time zones must make no difference.
+        if (Mistakes.NameOf(call.TargetMethod) == TableCode.Machine + ".Migrate")
+            Roots.HandlersIn(call).ToList().ForEach(one => _migrations.Enqueue(one.Function.OriginalDefinition));
         if (Roots.HandlersOf(call.TargetMethod) is not var (isReplicated, access))
             return;
         var hasTables = TableCode.IsMachine(call.Instance?.Type);

@@ -35,7 +35,7 @@ internal static class BackupRotation
     /// <param name="keep">How many stay, including the new one.</param>
     /// <param name="every">
     /// The schedule's interval if it has a log backup. Each gap in that causes an extra backup, which then replaces the
-    /// one before it. Otherwise a runaway job would soon rotate away all that is from before it.
+    /// one that had a successor soonest. Otherwise a runaway job would rotate away all that is from before it.
     /// </param>
     public static IEnumerable<BackupFile> Obsolete(
         BackupFile newest, IEnumerable<BackupFile> all, int keep, TimeSpan every = default)
@@ -46,8 +46,10 @@ internal static class BackupRotation
         var isExtra = earlier.ElementAtOrDefault(keep - 1)?.Records[0].TakenMs is > 0 and var oldestMs
             && newest.Records[0].TakenMs - oldestMs is > 0 and var ageMs
             && ageMs < (keep - 0.5) * every.TotalMilliseconds;
-        return (isExtra ? earlier.Take(1).Concat(earlier.Skip(keep)) : earlier.Skip(keep - 1))
-            .Where(backup => backup != sound);
+        var replaced = !isExtra ? earlier.Skip(keep - 1).Take(1) : earlier.Take(keep).Zip(earlier.Prepend(newest))
+            .OrderBy(two => two.Second.Records[0].TakenMs - two.First.Records[0].TakenMs).Select(two => two.First)
+            .Take(1);
+        return replaced.Concat(earlier.Skip(keep)).Where(backup => backup != sound);
     }
 
     /// <summary>

@@ -27,13 +27,14 @@ internal static class CatalogAdvice
             + $"release has only deleted the lines of that version, write Succeeds({active}).",
         SkippedSteps(var oldest) =>
             $"This release lacks the steps up to version {oldest}, which this data has not completed. Deploy the "
-            + "release that has them, activate it, and wait until they are complete.",
+            + "release that has them, activate it, and wait until they are complete. That may take several releases.",
         OtherSteps(var version, var activated) =>
             $"Version {version} was activated with {string.Join(", ", activated)}. Keep exactly these, in this order, "
             + $"and give new steps the version {nextVersion}.",
         UsedVersion(var step) =>
             $"Version {step.Version} has migrated {step.Path} already, so this release's migration would never run. "
-            + $"Write Succeeds({nextVersion - 1}), and give it the version {nextVersion}.",
+            + $"Write Succeeds({nextVersion - 1}). Delete the migration if it is the old one, or else give it the "
+            + $"version {nextVersion}.",
         UnknownDrop(var drop, var lacking) => $"{drop} names nothing that is stored. This release lacks {lacking}.",
         TooManyIndexes => $"A group can have {TableLimits.Indexes} indexes. Drop unused ones with raft tables.",
         SharedDefault(var index, var column, var isStored) =>
@@ -77,7 +78,8 @@ internal static class CatalogAdvice
         MayBeRenamed(var path, var stored, var added, var isInRoot, var needsDefault) =>
             $"is stored, and this release lacks it and adds {added.CodeName ?? added.Name}. If it is renamed, write "
             + $"{Rename(stored, isInRoot)}. "
-            + (added.HasTypeOf(stored) ? "" : $"To convert its values, write {Migrate(nextVersion)}. ")
+            + (added.HasTypeOf(stored) || IsOfCommand(path) ? ""
+                : $"To convert its values, write {Migrate(nextVersion)}. ")
             + $"If the two are unrelated, write {(needsDefault ? Drop(nextVersion, path) : Unrelated(path))} in the "
             + $"constructor.{(isInRoot && IsOfCommand(path) ? $" {OwnIds}" : "")}",
         MayBeMoved(var path, var added) =>

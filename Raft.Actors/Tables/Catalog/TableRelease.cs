@@ -72,7 +72,8 @@ internal sealed class TableRelease(Handlers handlers)
             $"The name of the table '{name}' must have 1 to {MaxNameLength} ASCII letters, digits, '-' or '_'");
         Require(
             !all.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)),
-            all == _tables ? $"There is a table '{name}' already" : $"The table {name} has two migrations");
+            all == _tables ? $"There is a table '{name}' already"
+                : $"The table {name} has two migrations. Complete the earlier one, and replace its line with Succeeds");
         var table = new Shape(
             name, ShapeKind.Collection, Shape.Map,
             [Checked(key, $"A key of {name}"), Checked(row, $"A row of {name}")]);

@@ -328,6 +328,7 @@ internal sealed class TableAccess(
                     $"a row of {Name} has {json.Length} bytes, and the limit is {TableLimits.RowBytes}. Move its "
                     + "collections into a table of their own");
             tables.Replace(table, name, old, new(tables.Catalog.Revision, key, json));
+            tables.Survey?.New(table, json);
         }
         catch (Exception broken)
         {

@@ -50,6 +50,12 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The function of a migration that is running, or null.</summary>
     public CopyCall? Copying { get; set; }
 
+    /// <summary>In a trial: returns what watches a migration. Otherwise null.</summary>
+    public Func<Migration, MigrationSurvey>? Surveys { get; init; }
+
+    /// <summary>What watches the migration that this entry copies, or null.</summary>
+    public MigrationSurvey? Survey { get; set; }
+
     /// <summary>What the present handler has read and set during a fill, or null.</summary>
     public UnfilledRows? Unfilled { get; set; }
 

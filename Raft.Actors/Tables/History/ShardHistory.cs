@@ -97,7 +97,7 @@ internal sealed class ShardHistory
         throw new InvalidDataException(_sections.Find(one => one.After > end) is { } next
             ? $"the log of {Name} lacks the positions {PositionAt(end + 1)} to {PositionAt(next.After)}, before "
                 + $"{next.File}. A file is missing there, or the log backup had a gap"
-            : $"the log of {Name} ends at position {PositionAt(end)}");
+            : $"the log of {Name} ends at position {PositionAt(end)}. Its next file may not be written yet");
     }
 
     public IEnumerable<LogEntry> Entries(LogSection section)

@@ -37,10 +37,12 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     {
         var (migration, hidden) = (Current, Hidden);
         var obstacle = MigrationCheck.Obstacle(release.Migrations, tables.Binding, job.Version);
+        tables.Survey = tables.Surveys?.Invoke(migration);
         return row =>
         {
             if (obstacle is not null)
                 throw new CommandFailedException(obstacle);
+            tables.Survey?.Old(row);
             if (migration.Converter is not { } converter)
                 RunFunction(migration, hidden, row);
             else

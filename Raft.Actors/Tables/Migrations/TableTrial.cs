@@ -5,7 +5,7 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// A dry run of an activation. It loads the rows into a scratch copy, and runs the real activation and the real jobs on
 /// that, so it meets all that they would meet, such as two rows that collide. Where a job would stop, it notes the row
-/// and goes on. Then it compares what is migrated with its source, and reads the other rows as the release would.
+/// and goes on. It also notes what a migration discards. Then it reads the other rows as the release would.
 /// </summary>
 /// <param name="release">The release.</param>
 /// <param name="schema">The same as data.</param>
@@ -16,6 +16,7 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
     private const int RowsOfAStep = 4096;
 
     private readonly List<string> _failures = [], _warnings = [], _losses = [];
+    private readonly Dictionary<Migration, MigrationSurvey> _surveys = [];
     private TableState _state = TableState.Empty(schema);
     private int _first;                         // the complete version before the trial
 
@@ -55,13 +56,9 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         _first = _state.Binding.Catalog.CompleteVersion;
         if (Enter(scratch, tables => Request(tables, new ActivationRequest(version, IsRehearsal: false).Write())))
             yield return "activating the version";
-        var surveys = release.Migrations.All
-            .Where(one => one.Version > _state.Binding.Catalog.CompleteVersion
-                && one.Version <= _state.Binding.Catalog.Version)
-            .Select(one => new MigrationSurvey(one, _state)).ToList();
-        foreach (var progress in surveys.SelectMany(one => Survey(one, scratch)).Concat(RunJobs(scratch))
-            .Concat(surveys.SelectMany(one => Compare(one, surveys, scratch))))
+        foreach (var progress in RunJobs(scratch))
             yield return progress;
+        ReportSurveys();
 
         // A migration has read each row of its sources, and has checked each row that it has written.
         var unchanged = _state.Binding.Catalog.Tables
@@ -103,31 +100,20 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
     private (long Rows, long Bytes) SizeOf(ScratchRows<TableHead> scratch, StoredTable table) =>
         new TableTransaction(new(scratch.View), _state).SizeOf(table);
 
-    private IEnumerable<string> Survey(MigrationSurvey survey, ScratchRows<TableHead> scratch) => InSteps(
-        RowsIn(scratch, survey.Source.Stored), $"reading {survey.Source.Stored.Name}",
-        SizeOf(scratch, survey.Source.Stored).Bytes, row =>
-        {
-            if (survey.Old(row) is { } problem)
-                Note(_warnings, problem);
-        });
+    private MigrationSurvey SurveyOf(Migration migration) => _surveys.TryGetValue(migration, out var known)
+        ? known
+        : _surveys[migration] = new(migration, _state, problem => Note(_warnings, problem));
 
     /// <summary>After a failure, the new tables lack rows anyway.</summary>
-    private IEnumerable<string> Compare(
-        MigrationSurvey survey, List<MigrationSurvey> all, ScratchRows<TableHead> scratch)
+    private void ReportSurveys()
     {
-        if (_failures.Count > 0)
-            yield break;
-        var targets = Array.ConvertAll(survey.Targets, table => _state.Binding[table.Name]);
-        foreach (var progress in targets.SelectMany(table => InSteps(
-            RowsIn(scratch, table.Stored).TakeWhile(_ => survey.MissesValues), $"comparing {table.Stored.Name}",
-            SizeOf(scratch, table.Stored).Bytes, row => survey.New(table, row))))
-            yield return progress;
-        var newRows = targets.Sum(table => SizeOf(scratch, table.Stored).Rows);
-        if (survey.Failure(newRows) is { } failure)
-            Note(_failures, failure);
-        var oldRows = all.Where(one => one.Targets.Intersect(survey.Targets).Any()).Sum(one => one.Rows);
-        foreach (var loss in survey.Losses(newRows, oldRows))
-            Note(_losses, loss);
+        foreach (var (migration, survey) in _failures.Count == 0 ? _surveys : [])
+        {
+            if (survey.Failure(isAlone: release.Migrations.Of(migration.Version).Count() == 1) is { } failure)
+                Note(_failures, failure);
+            foreach (var loss in survey.Losses())
+                Note(_losses, loss);
+        }
     }
 
     private IEnumerable<string> RunJobs(ScratchRows<TableHead> scratch)
@@ -174,6 +160,7 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         {
             MaxResultBytes = maxResultBytes,
             RowsOfAChore = RowsOfAStep / 4,
+            Surveys = SurveyOf,
         };
         try
         {

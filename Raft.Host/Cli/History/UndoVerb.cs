@@ -56,8 +56,8 @@ internal sealed class UndoVerb : Verb
         var (from, to, path) = (_from.Of(line)!, _to.Of(line)!, line.GetValue(_output)!);
         if (from == RestorePoint.Latest)
             throw new UsageException("--from must be a time or a position");
-        if (path.Length == 0 || Path.Exists(path))
-            throw new UsageException($"--output {path}: must be the name of a new file");
+        if (path.Length == 0 || Path.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
+            throw new UsageException($"--output {path}: must be the name of a new file in an existing folder");
         return HistoryFolder.With(
             line, line.GetValue(_folder)!, folder => Task.FromResult(Write(folder)), ExitCode.Interrupted, cancel);
 
@@ -78,7 +78,7 @@ internal sealed class UndoVerb : Verb
                 file.Publish();
             if (run.Lines > 0 && folder.HistoriesOf(history.Name).FindLast(one => one.Shards.Count > 0) is { } last
                 && last.Id != history.Id)
-                WriteError(line, $"history {last.Id} is later, and refuses these lines. To apply them there, follow "
+                WriteError(line, $"if the group now has history {last.Id}, it refuses these lines. Then follow "
                     + "\"Undo commands\" in the manual");
             return run.Report(path, history.Name, history.Shards.Zip(ends, (shard, end) => shard.ProvenAt(end)).Min());
         }

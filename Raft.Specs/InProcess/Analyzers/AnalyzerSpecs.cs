@@ -267,6 +267,18 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
+    public Task A_migration_must_not_take_a_time_as_local() => Check("""
+        public sealed record Old(System.DateTime At);
+        public sealed record Visit(System.DateTimeOffset At);
+        public sealed class Visits : RaftTableMachine
+        {
+            public Visits() => Migrate(2, Table<int, Visit>("visits"),
+                (Old old) => new Visit(old.At),                                     // RAFT009
+                back: visit => new Old(visit.At.UtcDateTime));
+        }
+        """);
+
+    [Fact]
     public Task Each_kind_of_handler_can_use_only_its_part_of_the_machine() => Check("""
         public sealed class Desk : RaftMachine<long>
         {

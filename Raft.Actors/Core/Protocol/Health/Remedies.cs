@@ -183,7 +183,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "check its folder or its target.", null),
         ProblemCode.BackupGap => (
             "A full backup follows by itself, and ends this problem. The times within the gap cannot be restored. If "
-            + "it happens again, check the speed of the folder or the target, and that all members share it.", null),
+            + "it happens again, shorten raft.backup.log, and check that the folder or the target is fast, and shared "
+            + "by all members.", null),
         ProblemCode.ClockDiffers => ("Correct the clock of that machine, for example with NTP.", null),
         ProblemCode.TimeAhead => (
             "A clock was ahead. If all clocks are right now, bring the stored time back:", "clock --reset"),

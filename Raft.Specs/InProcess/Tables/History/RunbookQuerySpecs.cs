@@ -80,7 +80,7 @@ public sealed class RunbookQuerySpecs : IDisposable
     /// <summary>Returns whether it has changed the price.</summary>
     private bool WorkOn((int, int) key, Random random, int step, bool isLate)
     {
-        var (now, time) = (_stored[key], isLate ? Later : During);
+        var (now, time) = (_stored[key], !isLate ? During : step == 5 ? Later : "");
         if (now is not null && random.Next(2) == 0)
         {
             _right[key] = _right[key]! with { Edits = step };
@@ -98,8 +98,8 @@ public sealed class RunbookQuerySpecs : IDisposable
     private void Write((int Shard, int Key) key, string command, string time, Order? next)
     {
         Sql($"""
-            INSERT INTO _changes VALUES ('{time}', {key.Shard}, {++_position}, '{command}', 'orders', '{key.Key}',
-                {TextOf(_stored[key])}, {TextOf(next)}, 1)
+            INSERT INTO _changes VALUES (nullif('{time}', ''), {key.Shard}, {++_position}, '{command}', 'orders',
+                '{key.Key}', {TextOf(_stored[key])}, {TextOf(next)}, 1)
             """);
         _stored[key] = next;
 

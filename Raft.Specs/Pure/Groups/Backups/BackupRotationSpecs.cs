@@ -62,6 +62,15 @@ public sealed class BackupRotationSpecs
     }
 
     [Fact]
+    public void An_extra_backup_leaves_the_one_that_the_times_just_before_it_need()
+    {
+        var folder = ((int[])[60, 120, 130, 170]).Select(minute =>
+            new BackupFile($"{minute}", [Record(1, minute) with { TakenMs = minute * 60_000L }], default)).ToList();
+
+        Assert.Equal("120", Assert.Single(BackupRotation.Obsolete(folder[^1], folder, 3, TimeSpan.FromHours(1))).Name);
+    }
+
+    [Fact]
     public void The_last_backup_before_an_alarm_stays_until_there_is_a_sound_one_again()
     {
         List<BackupFile> folder = [];

@@ -350,7 +350,7 @@ public sealed class ConvertedTableSpecs : TableBench
 
         Deploy<Noted>((release, orders) => release.Migrates(orders, (Noted old) => old, order => order));
 
-        Assert.EndsWith("would never run. Write Succeeds(2), and give it the version 3.", Engine.Mismatch);
+        Assert.Matches(@"would never run. Write Succeeds\(2\).*give it the version 3", Engine.Mismatch);
     }
 
     [Theory]

@@ -54,11 +54,11 @@ public sealed class MigrationSurveySpecs : TableBench
     public void A_copy_that_sets_no_row_fails_and_one_that_sets_fewer_is_reported()
     {
         DeployCopy(_ => false);
-        Assert.Contains("sets no row, and would erase 10", Assert.Single(Try().Failures));
+        Assert.Contains("sets no row. To erase", Assert.Single(Try().Failures));
 
         DeployCopy(key => key > 3);
         Assert.Collection(
-            Try().Losses, loss => Assert.EndsWith("turns 10 rows into 7", loss),
+            Try().Losses, loss => Assert.EndsWith("sets nothing for 3 of 10 rows, such as 1", loss),
             loss => Assert.Contains("no new property named Cents.", loss));
     }
 
@@ -72,6 +72,24 @@ public sealed class MigrationSurveySpecs : TableBench
         });
 
         Assert.Contains("would erase every value of Count.", Assert.Single(Try().Failures));
+    }
+
+    [Fact]
+    public void Each_source_of_a_merge_and_each_table_of_a_split_is_reported_by_itself()
+    {
+        RaftTable<int, int> old = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, int>("archive"));
+        Load(old, 4, key => key);
+        Deploy(release =>
+        {
+            var (orders, totals) = (release.Has<string, OrderV1>(), release.Has<int, int>("totals"));
+            release.Copies(release.Had<int, OrderV1>(), [orders, totals], (key, one) => orders.Set($"{key}", one));
+            release.Copies(release.Had<int, int>("archive"), [orders], (_, _) => { });
+        });
+
+        Assert.Collection(
+            Try().Losses, loss => Assert.EndsWith("of items to version 2 sets no row of totals", loss),
+            loss => Assert.Contains("of archive to version 2 sets nothing for 4 of 4 rows", loss));
     }
 
     [Fact]
