@@ -3,8 +3,8 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Watches the copy of one migration in a trial. A function can run without an error and still lose
-/// data. Above all, every added property has a default, so the compiler accepts a function that forgets it.
+/// Watches the copy of one migration in a trial. A function can run without an error and still lose data. Above all,
+/// every added property has a default, so the compiler accepts a function that forgets it.
 /// </summary>
 internal sealed class MigrationSurvey
 {
