@@ -149,7 +149,7 @@ public sealed record RaftVersions(
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
         : Fills > 0 ? " A migration or a fill is still running, so keep its Migrate or Fill in your code."
         : Fills == 0 && Active > 1 && coversAll
-            ? FormattableString.Invariant($" You can replace its lines with Succeeds({Active}).")
+            ? FormattableString.Invariant($" If your code still has its steps, replace them with Succeeds({Active}).")
         : Fills == 0 ? ""
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."

@@ -111,11 +111,8 @@ internal sealed class TableWatch(
             : default;
         if ((order is { Version: > 0, IsRehearsal: false }
                 || TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _))
-            && NotUpgraded() is [_, ..] behind)
-            return new CommandAnswer.NeedsUpgrade(
-                $"{string.Join(", ", behind)} has not shown that it runs a release with the leader's steps and "
-                + "indexes: finish the rollout first, and let new members catch up"
-                + (tables.NeedsLibrary is { } library && HasOldLibrary ? $". Also, {library}" : ""), behind);
+            && NotUpgraded() is [_, ..] others)
+            return RefuseDuringRollout(others, order.Version);
         return order.Version > 0 && _room.RefusalOfActivation(order.Version) is { } full
             ? new CommandAnswer.StateFull(full)
             : null;
@@ -187,6 +184,17 @@ internal sealed class TableWatch(
         .. node.Ledger.Configuration.Members.Keys.Where(member => ReportOf(member) != tables.StepsHash),
         .. Replica.Levels.HostsBehind(new(node.Applier.MachineLevel, 0)),
     ];
+
+    /// <summary>The members that differ from the leader are not behind if it lacks the version itself.</summary>
+    private CommandAnswer.NeedsUpgrade RefuseDuringRollout(List<NodeId> others, int version) =>
+        version > tables.Versions.Newest
+            ? new(
+                $"the release of the leader, {node.Settings.Node}, lacks version {version}: finish the rollout first",
+                [node.Settings.Node])
+            : new(
+                $"{string.Join(", ", others)} has not shown that it runs a release with the leader's steps and "
+                + "indexes: finish the rollout first, and let new members catch up"
+                + (tables.NeedsLibrary is { } library && HasOldLibrary ? $". Also, {library}" : ""), others);
 
     /// <summary>A restored node that has yet to begin its history has no entries to replay.</summary>
     private void WarnIfRestored()

@@ -148,6 +148,20 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void A_refused_activation_names_the_leader_if_only_a_follower_has_the_version()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana@example.org"));
+        users.Deploy(Filling, Cluster.Nodes.First(node => node != Cluster.WaitForLeader()));
+
+        var early = Assert.Throws<RaftRequestException>(() => { _ = users.Call(client => client.Activate(2)); });
+
+        var refusal = Assert.IsType<CommandAnswer.NeedsUpgrade>(early.Outcome);
+        Assert.Equal([new NodeId(_ward.Leader.Name)], refusal.Nodes);
+        Assert.Contains($"{_ward.Leader.Name}, lacks version 2", refusal.Reason);
+    }
+
+    [Fact]
     public void An_activation_waits_until_all_members_have_the_same_steps_and_then_locks_out_old_releases()
     {
         var users = new UserTables(_ward);
