@@ -164,8 +164,10 @@ internal sealed class ShardHistory
         {
             var last = Reach(backup.Index, long.MaxValue) is [.., var final] ? final.Last : backup.Index;
             var within = _sections.FindAll(one => one.Last >= backup.Index && one.Last <= last);
-            var from = within
-                .SelectMany(one => one.After < backup.Index ? [one.LatestMs] : new[] { one.ProvenMs, one.EarliestMs })
+
+            // A section that begins before the backup may have all its times from before it too.
+            var from = within.Where(one => one.After >= backup.Index)
+                .SelectMany(one => new[] { one.ProvenMs, one.EarliestMs })
                 .Where(time => time > 0).DefaultIfEmpty().Min();
             var to = within.Select(one => Math.Max(one.ProvenMs, one.LatestMs - 1)).DefaultIfEmpty().Max();
             var backups = _backups.FindAll(one => one.Index >= backup.Index && one.Index <= last);

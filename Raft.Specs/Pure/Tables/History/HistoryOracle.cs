@@ -84,6 +84,8 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
 
             foreach (var moment in _moments.Where(one => one.History == id).OrderBy(_ => random.Next()).Take(4 * Tries))
                 CheckTime(history, moment.UtcMs, moment.Acknowledged);
+            foreach (var listed in history.Times.SelectMany(range => new[] { range.FromMs, range.ToMs }))
+                CheckTime(history, listed, acknowledged: 0);
             var isWhole = Leads(backups.Max(), shard.LastIndex);
             if (Refusable(() => (int?)HistoryCheck.Run(shard, folder.Files), out var why) is null == isWhole)
                 throw new CheckFailed($"the verification is wrong: {why}");

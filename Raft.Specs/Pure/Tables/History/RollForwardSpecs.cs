@@ -57,6 +57,21 @@ public sealed class RollForwardSpecs : HistoryBench
     }
 
     [Fact]
+    public void The_listed_times_after_a_gap_begin_after_the_backup()
+    {
+        Write(111);
+        Folder.Bytes.Remove(Copy(120));
+        Write(121, null);
+        BackUp(123);
+        Copy(125);
+        Write(131);
+        Copy(140);
+
+        Assert.Equal((131_000, 140_000), Stored.Times[^1]);
+        Assert.Equal(Index, IndexAt(131));
+    }
+
+    [Fact]
     public void A_damaged_last_file_does_not_make_the_one_before_it_the_latest()
     {
         Write(111);
