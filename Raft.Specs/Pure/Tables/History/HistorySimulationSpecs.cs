@@ -11,7 +11,7 @@ public sealed class HistorySimulationSpecs
     public void Rolling_forward_gives_the_rows_of_the_nodes_or_a_true_refusal_and_undo_agrees_with_the_model()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 6, all: 200)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(1, SpecRun.NightlySize(6, 200))))
         {
             var plan = SimulatedMigrations.In(SimulationPlan.Draw(seed), seen, hasLogBackup: true);
             var failure = SimulationRun.Run(plan).Failure;
@@ -23,7 +23,7 @@ public sealed class HistorySimulationSpecs
             "a restored position", "a refused position", "a restored time", "a refused time", "an ambiguous time",
             "a gap", "a deleted log file", "an undone command", "a later write", "a later version",
         ];
-        Assert.Empty(always.Except(seen));
+        Assert.Empty(SpecRun.MutantSize(["a restored position"], always).Except(seen));
     }
 
     [Fact]

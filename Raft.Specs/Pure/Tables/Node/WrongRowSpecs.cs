@@ -21,7 +21,7 @@ public sealed class WrongRowSpecs
     public void Only_the_node_with_the_wrong_rows_is_repaired_or_outvoted_whether_it_leads_or_follows()
     {
         var blamed = new HashSet<(bool Leads, bool KeepsSum)>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.NightlySize(usual: 60, all: 400)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(8, SpecRun.NightlySize(60, 400))))
         {
             var (random, size) = (new Random(seed), seed % 5 == 0 ? 5 : 3);
             using var tables = new Tables(size);
@@ -50,7 +50,7 @@ public sealed class WrongRowSpecs
             blamed.Add((wrong == 1, keepsSum));
         }
 
-        Assert.Equal(4, blamed.Count);
+        Assert.InRange(blamed.Count, SpecRun.MutantSize(2, 4), 4);
     }
 
     [RaftType("put")]
