@@ -6,6 +6,7 @@ using Raft.Specs.Tools.Released;
 namespace Raft.Specs.Released;
 
 /// <summary>The journal for persistent actors opens what <see cref="FrozenWriter"/> wrote with each release.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FrozenJournalSpecs(JournalSystems systems) : IClassFixture<JournalSystems>
 {
     public static TheoryData<string> Versions => Release.Since("0.3.0");

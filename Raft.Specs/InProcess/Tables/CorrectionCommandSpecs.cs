@@ -13,6 +13,7 @@ using Raft.Specs.Tools.Fixtures;
 namespace Raft.Specs.InProcess.Tables;
 
 /// <summary><c>raft correct</c> against real hosts.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class CorrectionCommandSpecs
 {
     private const string Route = "/groups/inventory/v1/corrections";

@@ -19,6 +19,7 @@ namespace Raft.Specs.InProcess.Runtime.Storage;
 /// An operator copies the folder of a running node, lets it run on, stops it, and copies it again without deleting
 /// anything. The node is the only voter, so no leader can hide a loss.
 /// </summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class CopiedTwiceSpecs
 {
     private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;

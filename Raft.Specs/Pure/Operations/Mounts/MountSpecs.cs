@@ -6,6 +6,7 @@ namespace Raft.Specs.Pure.Operations.Mounts;
 public sealed class MountSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void No_journal_at_any_path_makes_a_node_forget_a_promise_or_refuse_its_own()
     {
         HashSet<JournalVerdict> met = [];

@@ -149,6 +149,7 @@ public sealed class CorrectionSpecs : CorrectionBench
 
     /// <summary>The model is a dictionary. Few keys and values give many chains, conflicts and duplicates.</summary>
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Random_files_agree_with_a_model_and_their_dry_runs_also_if_answers_are_lost()
     {
         var outcomes = new HashSet<CorrectionOutcome>();

@@ -27,6 +27,7 @@ public sealed class HistorySimulationSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_archive_keeps_the_entries_that_a_snapshot_takes_from_the_log_until_they_are_copied()
     {
         var seen = new HashSet<string>();
