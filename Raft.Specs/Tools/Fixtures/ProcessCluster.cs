@@ -159,6 +159,12 @@ internal sealed class ProcessCluster : IAsyncDisposable
         var leader = await CommonLeader();
         foreach (var node in Running.Where(node => _heapBytes > 0 && _withoutHeapCheck.Add(this[node])))
         {
+            // A follower can know its leader before it has any data, and refuses requests until then.
+            await Wait.Until($"node-{node} has data", async () =>
+            {
+                using var response = await _http.GetAsync(new Uri(AddressOf(node), "/metrics"));
+                return response.StatusCode != System.Net.HttpStatusCode.ServiceUnavailable;
+            });
             var metrics = MetricsSample.Read(await Metrics(node));
             Assert.Equal(MemoryShare.Clients.Of(_heapBytes), metrics.Sum("raft_memory_limit_bytes", "\"clients\""));
         }
