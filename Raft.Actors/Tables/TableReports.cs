@@ -18,6 +18,7 @@ internal static class TableReports
         return new(catalog.Version, state.Binding.Schema.Newest, catalog.CompleteVersion, [], [])
         {
             Fills = state.Jobs.Count(job => job.IsStep),
+            HasReplacedSteps = state.Binding.Schema.Oldest >= catalog.Version,
             Waiting = waiting is [] ? null : string.Join(", ", waiting),
         };
     }

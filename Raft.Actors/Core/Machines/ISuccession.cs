@@ -129,6 +129,9 @@ public sealed record RaftVersions(
     /// <summary>For tables: a hash of the steps and indexes of the leader's release.</summary>
     internal long StepsHash { get; init; }
 
+    /// <summary>For tables: whether the leader's release has replaced its steps up to the active version.</summary>
+    internal bool HasReplacedSteps { get; init; }
+
     /// <summary>For tables: the names of those that refuse requests until a migration has switched, or null.</summary>
     internal string? Waiting { get; init; }
 
@@ -148,8 +151,8 @@ public sealed record RaftVersions(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
         : Fills > 0 ? " A migration or a fill is still running, so keep its Migrate or Fill in your code."
-        : Fills == 0 && Active > 1 && coversAll
-            ? FormattableString.Invariant($" If your code still has its steps, replace them with Succeeds({Active}).")
+        : Fills == 0 && Active > 1 && coversAll && !HasReplacedSteps
+            ? FormattableString.Invariant($" You can replace its steps in your code with Succeeds({Active}).")
         : Fills == 0 ? ""
         : Oldest < Active
             ? $" Keep the previous class: {string.Join(", ", WithOlderData)} may still have its data."
@@ -175,6 +178,7 @@ public sealed record RaftVersions(
         if (!from.Complete)
             read = read with
             {
+                HasReplacedSteps = from.Flag(),
                 Waiting = from.Text() is { Length: > 0 } names ? names : null,
                 Trial = from.Flag() ? TrialReport.Read(ref from) : null,
             };
@@ -190,7 +194,7 @@ public sealed record RaftVersions(
         var to = new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
             .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used);
         if (Fills is { } running)
-            to.Number(running).Number(StepsHash).Text(Waiting ?? "").Flag(Trial is not null);
+            to.Number(running).Number(StepsHash).Flag(HasReplacedSteps).Text(Waiting ?? "").Flag(Trial is not null);
         return (Trial?.WriteTo(to) ?? to).Written;
     }
 }

@@ -183,6 +183,20 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void The_advice_to_replace_the_steps_ends_when_a_release_has_followed_it()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        users.Deploy(Migrating, Cluster.Nodes);
+        _ = users.Call(client => client.Activate(2));
+        _ward.Pass(5);
+        Assert.EndsWith("Succeeds(2).", $"{users.Get(client => client.Versions())}");
+
+        users.Deploy(() => Release(Address.Of, (release, _) => release.Follows(2)), Cluster.Nodes);
+
+        Assert.Equal("Version 2 is active.", $"{users.Get(client => client.Versions())}");
+    }
+
+    [Fact]
     public void An_index_is_dropped_only_when_no_member_declares_it()
     {
         var users = new UserTables(_ward);

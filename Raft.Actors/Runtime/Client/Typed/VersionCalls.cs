@@ -148,6 +148,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         [.. all.SelectMany(one => one.WithOlderData).Distinct()])
     {
         Fills = all.Max(one => one.Fills),
+        HasReplacedSteps = all.All(one => one.HasReplacedSteps),
         Waiting = all.Select(one => one.Waiting).FirstOrDefault(names => names is not null),
         Trial = all.Select(one => one.Trial).FirstOrDefault(trial => trial is not null),
         ActiveInSome = all.Max(one => one.Active) is var most && all.Any(one => one.Active < most) ? most : 0,
