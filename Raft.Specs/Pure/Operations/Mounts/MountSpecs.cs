@@ -11,7 +11,7 @@ public sealed class MountSpecs
     {
         HashSet<JournalVerdict> met = [];
 
-        for (var seed = 1; seed <= SpecRun.MutantSize(30, 800); seed++)
+        for (var seed = 1; seed <= 800; seed++)
         {
             var run = MountRun.Of(seed);
             Assert.True(run.Failure is null, $"./raft simulate --mounts --seed {seed} --trace: {run.Failure}");
