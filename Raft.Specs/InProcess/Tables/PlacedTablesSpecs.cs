@@ -1,15 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Raft.Actors;
-using Raft.Actors.Client;
-using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using Raft.Specs.InProcess.AspNetCore;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Specs.Tools.Fixtures;
 using Raft.Testing;
+using static Raft.Specs.InProcess.Tables.PlacedParcels;
 
 namespace Raft.Specs.InProcess.Tables;
 
@@ -135,100 +131,6 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
-    public async Task The_restore_of_a_shard_checks_the_catalog_of_its_backup()
-    {
-        var release = new Release();
-        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
-        await DeployFill(set, release);
-        await set.Online(0, "backup", set.Backup);
-        string[] restore = ["restore", set.Backup, "--group", "bank-1", "--dry-run"];
-
-        var earlier = await set.Raft(restore);
-        release.IsMisnamed = true;
-        await set.Start(3);
-        await using var file = File.OpenRead(set.Backup);
-        var all = SetBackup.Open(file);
-        using var backup = all.Read(all.Parts[0]);
-        var shard = RaftGroups.Get(set.SystemOf(3)).Find("bank-1")!;
-        await Wait.Until("the leader has refused the release", () => shard.Link.Tables?.Refusal is not null);
-        var misread = new ShardRestore(shard, [], again: false);
-
-        Assert.Contains("The backup has version 1 of the tables", earlier.Output + earlier.Error);
-        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => misread.Plan(backup));
-        Assert.Contains("parcels.Weight", refusal.Message);
-    }
-
-    [Fact]
-    public async Task A_shard_keeps_a_first_default_that_is_newer_than_its_backup()
-    {
-        var release = new Release();
-        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
-        await Write(set, 0);
-        await set.Online(0, "backup", set.Backup);
-        await DeployVat(set, release, 19);
-        await DeployVat(set, release, 21);
-
-        await set.Online(0, "restore", set.Backup, "--group", "bank-1", "--yes");
-
-        Assert.Equal(19, await set.Shop[1].GetRequiredService<IRaftClient<Parcels>>().Read(new Weigh("any")));
-    }
-
-    [Fact]
-    public async Task A_restored_set_warns_of_the_defaults_that_it_assumes()
-    {
-        var release = new Release();
-        await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
-        await Write(set, 0);
-        await set.Online(0, "backup", set.Backup);
-        await DeployVat(set, release, 19);
-        await set.Stop(0, 1, 2);
-        Assert.DoesNotContain(release.Log.All, line => line.Contains("The restored data"));
-        for (var host = 0; host < 3; host++)
-            Directory.Delete(set.Shop.Data(host), recursive: true);
-
-        await set.Offline(0, 0, "restore", set.Backup);
-        release.Vat = 21;
-        await set.Start(0, 1, 2);
-        await set.Settled();
-
-        Assert.Contains(release.Log.All, line => line.Contains("gets the defaults parcels.Vat = 21"));
-    }
-
-    [Fact]
-    public async Task The_restore_of_a_wrong_backup_leaves_no_default_to_the_next_restore()
-    {
-        await using var staging = await Hosts(new() { Vat = 21 }, shards: 2).Found(0, 1, 2);
-        await Write(staging, 0);
-        await staging.Online(0, "backup", staging.Backup);
-        await staging.Stop(0, 1, 2);
-        var release = new Release();
-        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
-        await Write(set, 0);
-        await set.Online(0, "backup", set.Backup);
-        await DeployVat(set, release, 19);
-        await DeployVat(set, release, 21);
-        var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
-
-        Assert.Equal(21, await VatAfterRestore(staging.Backup, shard: 1));
-        Assert.Contains("bank-2: parcels.Vat = 19", (await Restore(2, set.Backup, 2)).Error);
-        Assert.Contains("tables of bank-9", (await Restore(2, set.Backup, 2, "--defaults-from", "bank-9")).Error);
-        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1, "--defaults-from", "bank-2"));
-        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2));
-        Assert.Contains("release: parcels.Vat = 21", (await Restore(2, set.Backup, 2)).Error);
-        Assert.Equal(21, await VatAfterRestore(set.Backup, shard: 2, "--defaults-from", "release"));
-
-        Task<CliRun> Restore(int code, string backup, int shard, params string[] more) =>
-            set.Online(code, ["restore", backup, "--group", $"bank-{shard}", "--yes", "--again", .. more]);
-
-        async Task<int> VatAfterRestore(string backup, int shard, params string[] more)
-        {
-            await Restore(0, backup, shard, more);
-            await set.Settled();
-            return await client.Read(new Weigh(set.Accounts[shard - 1]));
-        }
-    }
-
-    [Fact]
     public async Task A_host_without_the_replica_changes_indexes_but_leaves_lists_and_restores_to_others()
     {
         var release = new Release();
@@ -265,29 +167,6 @@ public sealed class PlacedTablesSpecs
         Assert.True(await client.Versions() is { Active: 1, ActiveInSome: 0 });
     }
 
-    private static async Task<IRaftClient<Parcels>> DeployFill(PlacedHosts set, Release release)
-    {
-        await Write(set, 0);
-        await set.Stop(0, 1, 2);
-        release.HasFill = true;
-        await set.Start(0, 1, 2);
-        await Write(set, 1);
-        await set.Settled();
-        return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
-    }
-
-    private static async Task DeployVat(PlacedHosts set, Release release, int vat)
-    {
-        await set.Stop(0, 1, 2);
-        release.Vat = vat;
-        await set.Start(0, 1, 2);
-        await Write(set, vat);
-        await set.Settled();
-    }
-
-    private static Task<RaftDone[]> Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
-        depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));
-
     /// <summary>Writes through all hosts while the shards move. The background work takes only a few steps.</summary>
     private static async Task GrowToFiveHosts(PlacedHosts set, Release release, Func<int, Task> write)
     {
@@ -300,102 +179,5 @@ public sealed class PlacedTablesSpecs
         }
 
         await settled;
-    }
-
-    private static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
-    {
-        Services = services => services.AddSingleton(release).AddSingleton<ILoggerProvider>(release.Log)
-            .AddRaftClient<Parcels>("bank"),
-        OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
-            "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
-    };
-
-    private sealed record MisnamedParcel(int Mass);
-
-    [RaftType("add")]
-    private sealed record Add(string Depot, [RaftOnce] int First, int Rows) : IRaftCommand;
-
-    [RaftType("weigh")]
-    private sealed record Weigh(string Depot) : IRaftQuery<int>;
-
-    private sealed record Label(int? Size = null, int? Price = null);
-
-    private sealed record Parcel(int Weight);
-
-    private sealed record TaxedParcel(int Weight, int Vat = 19);
-
-    private sealed record RetaxedParcel(int Weight, int Vat = 21);
-
-    private sealed record MetricParcel([RaftIndex] decimal Kilos);
-
-    private sealed record IndexedParcel([RaftIndex] int Weight);
-
-    /// <summary>The spec sets the pace of its builds, so that they outlast the growth on any machine.</summary>
-    private sealed class Release
-    {
-        public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
-
-        public LogLines Log { get; } = new(typeof(Akka.Actor.ActorSystem).FullName!);
-
-        public bool HasIndex { get; set; }
-
-        public bool Migrates { get; set; }
-
-        public bool HasFill { get; set; }
-
-        public bool HasSecondFill { get; set; }
-
-        public bool IsMisnamed { get; set; }
-
-        public int Vat { get; set; }
-
-        public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
-    }
-
-    private sealed class Parcels : RaftTableMachine
-    {
-        public Parcels(Release release)
-        {
-            if (release.HasIndex)
-                Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
-            else if (release.Migrates)
-                DeclareMigration();
-            else if (release.Vat == 19)
-                Declare(weight => new TaxedParcel(weight), _ => 0);
-            else if (release.Vat == 21)
-                Declare(weight => new RetaxedParcel(weight), parcels => parcels.Seek().Single().Value.Vat);
-            else if (release.IsMisnamed)
-                Declare(weight => new MisnamedParcel(weight), _ => 0);
-            else
-                Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
-            if (release.HasFill && Table<int, Label>("labels") is var labels)
-            {
-                Fill(2, labels, label => label.Size, (_, _) => 1);
-                if (release.HasSecondFill)
-                    Fill(2, labels, label => label.Price, (_, _) => 1);
-            }
-
-            Engine.RowsOfAChore = 0;
-            release.Engines.Add(Engine);
-        }
-
-        private void DeclareMigration() => Migrate(
-            2,
-            Declare(
-                weight => new MetricParcel(weight / 1000m),
-                parcels => (int)parcels.Seek(parcel => parcel.Kilos).Sum(parcel => parcel.Value.Kilos * 1000)),
-            (Parcel old) => new MetricParcel(old.Weight / 1000m),
-            back: parcel => new Parcel((int)(parcel.Kilos * 1000)));
-
-        private RaftTable<int, TRow> Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)
-            where TRow : notnull
-        {
-            // Later keys are lower, so new rows arrive behind the build.
-            var parcels = Table<int, TRow>("parcels");
-            Command((Add add) =>
-                Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
-            Query((Weigh _) => count(parcels), inBackground: true);
-            return parcels;
-        }
     }
 }

@@ -9,6 +9,7 @@ namespace Raft.Specs.Tools.Simulation.Mutants;
 internal static class MigrationMutants
 {
     private const string Simulated = nameof(MigrationSimulationSpecs), Converted = nameof(ConvertedTableSpecs);
+    private const string Copy = nameof(ConvertingCopySpecs);
 
     public static readonly IReadOnlyList<Mutant> All =
     [
@@ -29,16 +30,16 @@ internal static class MigrationMutants
         new("migrations: a search uses the old values", nameof(RowConverter),
             "!AreEqual(before[at], old, after[at], row)", "at < 0") { Spec = Converted },
         new("migrations: a function may read the clock", nameof(RowConverter),
-            "&& IsRepeatable(old, row)", "") { Spec = Converted },
+            "&& IsRepeatable(old, row)", "") { Spec = Copy },
         new("migrations: a change behind the cursor is lost", nameof(MigrationCopy),
             "!isCurrent || job.Misses(row)", "!isCurrent") { Spec = Simulated },
         new("migrations: a row that is removed behind the cursor stays", nameof(MigrationCopy),
             "!isMissed || row.IsDeleted", "!isMissed") { Spec = Simulated },
         new("migrations: a row that is removed while the copy is stuck comes back", nameof(MigrationCopy),
-            "!isMissed || row.IsDeleted", "(isMissed && row.IsDeleted)") { Spec = Converted },
+            "!isMissed || row.IsDeleted", "(isMissed && row.IsDeleted)") { Spec = Copy },
         new("migrations: two builds mix in one copy", nameof(MigrationCopy),
-            "job.Place?.Build == migrations.Build", "job.Place is not null") { Spec = Converted },
-        new("migrations: an abandoned copy stays", nameof(MigrationCopy), ", .. Discard()]", "]") { Spec = Converted },
+            "job.Place?.Build == migrations.Build", "job.Place is not null") { Spec = Copy },
+        new("migrations: an abandoned copy stays", nameof(MigrationCopy), ", .. Discard()]", "]") { Spec = Copy },
         new("migrations: a property that the old record lacks is lost", nameof(MigrationCheck),
             "part.IsChoice || dropped.Contains(path)", "path.Length > 0") { Spec = Converted },
         new("migrations: any narrower type counts as a rollback", nameof(CatalogMerge),

@@ -1,0 +1,123 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Hosting;
+using Raft.Actors.Machines;
+using Raft.Specs.InProcess.AspNetCore;
+using Raft.Specs.InProcess.Groups.Shards.Placement;
+
+namespace Raft.Specs.InProcess.Tables;
+
+/// <summary>A placed set with a table of parcels, in several releases.</summary>
+internal static class PlacedParcels
+{
+    public static async Task<IRaftClient<Parcels>> DeployFill(PlacedHosts set, Release release)
+    {
+        await Write(set, 0);
+        await set.Stop(0, 1, 2);
+        release.HasFill = true;
+        await set.Start(0, 1, 2);
+        await Write(set, 1);
+        await set.Settled();
+        return set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+    }
+
+    public static Task<RaftDone[]> Write(PlacedHosts set, int key) => Task.WhenAll(set.Accounts.Select(
+        depot => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>().Send(new Add(depot, key, 1))));
+
+    public static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
+    {
+        Services = services => services.AddSingleton(release).AddSingleton<ILoggerProvider>(release.Log)
+            .AddRaftClient<Parcels>("bank"),
+        OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
+            "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
+    };
+
+    private sealed record MisnamedParcel(int Mass);
+
+    [RaftType("add")]
+    public sealed record Add(string Depot, [RaftOnce] int First, int Rows) : IRaftCommand;
+
+    [RaftType("weigh")]
+    public sealed record Weigh(string Depot) : IRaftQuery<int>;
+
+    private sealed record Label(int? Size = null, int? Price = null);
+
+    private sealed record Parcel(int Weight);
+
+    private sealed record TaxedParcel(int Weight, int Vat = 19);
+
+    private sealed record RetaxedParcel(int Weight, int Vat = 21);
+
+    private sealed record MetricParcel([RaftIndex] decimal Kilos);
+
+    private sealed record IndexedParcel([RaftIndex] int Weight);
+
+    /// <summary>The spec sets the pace of its builds, so that they outlast the growth on any machine.</summary>
+    public sealed class Release
+    {
+        public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
+
+        public LogLines Log { get; } = new(typeof(Akka.Actor.ActorSystem).FullName!);
+
+        public bool HasIndex { get; set; }
+
+        public bool Migrates { get; set; }
+
+        public bool HasFill { get; set; }
+
+        public bool HasSecondFill { get; set; }
+
+        public bool IsMisnamed { get; set; }
+
+        public int Vat { get; set; }
+
+        public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
+    }
+
+    public sealed class Parcels : RaftTableMachine
+    {
+        public Parcels(Release release)
+        {
+            if (release.HasIndex)
+                Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
+            else if (release.Migrates)
+                DeclareMigration();
+            else if (release.Vat == 19)
+                Declare(weight => new TaxedParcel(weight), _ => 0);
+            else if (release.Vat == 21)
+                Declare(weight => new RetaxedParcel(weight), parcels => parcels.Seek().Single().Value.Vat);
+            else if (release.IsMisnamed)
+                Declare(weight => new MisnamedParcel(weight), _ => 0);
+            else
+                Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
+            if (release.HasFill && Table<int, Label>("labels") is var labels)
+            {
+                Fill(2, labels, label => label.Size, (_, _) => 1);
+                if (release.HasSecondFill)
+                    Fill(2, labels, label => label.Price, (_, _) => 1);
+            }
+
+            Engine.RowsOfAChore = 0;
+            release.Engines.Add(Engine);
+        }
+
+        private void DeclareMigration() => Migrate(
+            2,
+            Declare(
+                weight => new MetricParcel(weight / 1000m),
+                parcels => (int)parcels.Seek(parcel => parcel.Kilos).Sum(parcel => parcel.Value.Kilos * 1000)),
+            (Parcel old) => new MetricParcel(old.Weight / 1000m),
+            back: parcel => new Parcel((int)(parcel.Kilos * 1000)));
+
+        private RaftTable<int, TRow> Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)
+            where TRow : notnull
+        {
+            // Later keys are lower, so new rows arrive behind the build.
+            var parcels = Table<int, TRow>("parcels");
+            Command((Add add) =>
+                Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
+            Query((Weigh _) => count(parcels), inBackground: true);
+            return parcels;
+        }
+    }
+}
