@@ -8,8 +8,8 @@ internal sealed record EffectAttempt(PendingEffect Effect, int Number = 1, ReadO
 
 /// <summary>
 /// Decides which effects a leader runs. Each type has its own places, and an effect that has failed gives up its place
-/// during its pause. A retry may hang until its timeout, so retries get at most half of the places. So failing effects
-/// never block the others.
+/// during its pause. A retry may hang until its timeout, so retries get at most half of the places. First attempts
+/// wait in order, because nothing tells which of them will hang.
 /// </summary>
 /// <param name="concurrencyOf">The number of places for a type of effect.</param>
 /// <param name="shown">Gets the attempts for operators, or null.</param>
