@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 # One node of a cluster. Built from the root of the repository:
-#   docker build --file hocon/docker/Dockerfile --tag raft-host:0.8.0 .
+#   docker build --file hocon/docker/Dockerfile --tag raft-host:0.9.0 .
 
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends clang && rm -rf /var/lib/apt/lists/*

@@ -8,7 +8,7 @@ name: raft
 
 x-node: &node
   # The service node1 builds the image for all.
-  image: raft-host:0.8.0
+  image: raft-host:0.9.0
   pull_policy: never
   restart: unless-stopped
   stop_grace_period: 10s

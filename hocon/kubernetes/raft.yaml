@@ -9,7 +9,7 @@
 #      kubectl create secret generic raft-certificates \
 #        $(printf -- '--from-file=%s ' certificates/ca.pem certificates/raft-*)
 # 3. Build the image of hocon/docker/Dockerfile, push it to your registry, and write its name below. For a cluster on
-#    this machine: kind load docker-image raft-host:0.8.0, or minikube image load raft-host:0.8.0
+#    this machine: kind load docker-image raft-host:0.9.0, or minikube image load raft-host:0.9.0
 # 4. kubectl apply --filename raft.yaml
 # 5. Bootstrap the cluster, once. Until then the pods are not ready, so the tunnel goes to a pod. Never put this
 #    step into a Job or a hook: it would found an empty cluster whenever the volumes are lost.
@@ -95,7 +95,7 @@ spec:
               podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: raft } } }
       containers:
         - name: node
-          image: raft-host:0.8.0
+          image: raft-host:0.9.0
           args:
             - node
             - --config=/config/$(NODE).conf

@@ -49,7 +49,7 @@ spec:
         - { name: tmp, mountPath: /tmp }
   containers:
     - name: verify
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/backup.raft
@@ -88,7 +88,7 @@ spec:
     { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
   containers:
     - name: restore
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/backup.raft

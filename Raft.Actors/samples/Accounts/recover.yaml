@@ -30,7 +30,7 @@ spec:
     { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
   containers:
     - name: recover
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       command: [sleep, infinity]
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
       volumeMounts:

@@ -44,7 +44,7 @@ spec:
         - { name: backups, mountPath: /backups }
         - { name: tmp, mountPath: /tmp }
     - name: journal
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/journal.raft
@@ -62,7 +62,7 @@ spec:
         - { name: tmp, mountPath: /tmp }
   containers:
     - name: leases
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/leases.raft
@@ -104,7 +104,7 @@ spec:
     { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
   initContainers:
     - name: journal
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/journal.raft
@@ -121,7 +121,7 @@ spec:
         - { name: tmp, mountPath: /tmp }
   containers:
     - name: leases
-      image: raft-host:0.8.0
+      image: raft-host:0.9.0
       args:
         - restore
         - /backups/chosen/leases.raft
