@@ -28,6 +28,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         new("0.5.0", 5, "b95dcc6c"),
         new("0.6.0", 5, "dd4e3aae"),
         new("0.7.0", 5, "7d4c3490"),
+        new("0.8.0", 5, "dd2c7348"),
     ];
 
     /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
