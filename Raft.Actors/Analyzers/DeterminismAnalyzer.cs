@@ -32,7 +32,6 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 OperationKind.AnonymousFunction, OperationKind.Conversion, OperationKind.Binary, OperationKind.Unary,
                 OperationKind.CompoundAssignment, OperationKind.Increment, OperationKind.Decrement,
                 OperationKind.Return, OperationKind.Loop, OperationKind.Spread, OperationKind.Argument);
-            project.RegisterOperationAction(HiddenExtension.Check, OperationKind.Invocation);
             project.RegisterCompilationEndAction(graph.Report);
         });
     }

@@ -61,16 +61,10 @@ internal static class Rules
         "{0} throws in an effect, which runs outside the state machine. Put what the effect needs into its record, and "
         + "return a command for what follows");
 
-    // The only error: such a program cannot apply its own log.
-    public static readonly DiagnosticDescriptor Hidden = new(
-        "RAFT013", "CommandContext.NewGuid hides an extension method",
-        "This is the library's NewGuid, which works only in a RaftMachine, so write {0}.NewGuid(context) for yours",
-        "RaftAkka", DiagnosticSeverity.Error, isEnabledByDefault: true);
-
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Chance, NewGuid, Surroundings, InputOutput, Asynchrony, StaticState, Discarded, TimeZone, Order,
-        OnlyInCommands, NotInEffects, Hidden,
+        OnlyInCommands, NotInEffects,
     ];
 
     /// <summary>A rule with the advice for a successor's conversion, which has no context and no command.</summary>

@@ -135,10 +135,6 @@ public sealed class RaftGroup : IClientSource
     /// </summary>
     public void Campaign() => Node.Tell(CampaignNow.Instance, ActorRefs.NoSender);
 
-    /// <summary>The old name of <see cref="Campaign"/>.</summary>
-    [Obsolete("Use Campaign.")]
-    public void StandForElection() => Campaign();
-
     /// <summary>Makes the node a follower now, with a new election timeout.</summary>
     public void StepDown() => Node.Tell(StepDownNow.Instance, ActorRefs.NoSender);
 

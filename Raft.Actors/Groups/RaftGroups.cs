@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -24,10 +23,6 @@ public sealed class RaftGroups : ExtensionIdProvider<RaftGroupsExtension>
     /// <summary>Returns the Raft groups of an actor system, to start or find one.</summary>
     public static new RaftGroupsExtension Get(ActorSystem system) => Id.Apply(system);
 
-    /// <summary>An older name of <see cref="Get"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static RaftGroupsExtension For(ActorSystem system) => Get(system);
-
     /// <inheritdoc/>
     public override RaftGroupsExtension CreateExtension(ExtendedActorSystem system) => new(system);
 }
@@ -46,7 +41,6 @@ public sealed class RaftGroupsExtension : IExtension
     private readonly DestroyedGroups _destroyed = new();
     private readonly ConcurrentDictionary<string, bool> _deleting = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RaftGroup> _groups = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Lazy<RaftClient>> _clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ShardSet> _sets = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskCompletionSource<RaftGroup>> _starts = new(StringComparer.Ordinal);
 
@@ -121,16 +115,6 @@ public sealed class RaftGroupsExtension : IExtension
             return awaited.Task.WaitAsync(cancel);
         }
     }
-
-    /// <summary>
-    /// Superseded by <c>AddRaftClient</c> and <see cref="RaftGroup.Client"/>. Returns a client that outlives this
-    /// process's node. You can get it before the node starts. Requests that no member can answer wait for a node in
-    /// this process, until their timeouts.
-    /// </summary>
-    /// <param name="group">The group's name.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public RaftClient ClientOf(string group) => _clients.GetOrAdd(
-        group, name => new(() => ClientFactory.AwaitingNode(_system, name, () => Latest(name)?.Own))).Value;
 
     /// <summary>
     /// Starts this process's node of a group with the settings below <c>raft</c> in the configuration of the actor

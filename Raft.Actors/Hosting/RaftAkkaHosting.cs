@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -68,25 +67,6 @@ public static class RaftAkkaHosting
     {
         var options = new RaftGroupOptions();
         configure?.Invoke(options);
-        return akka.WithRaftGroup<TMachine>(group, options);
-    }
-
-    /// <summary>
-    /// Superseded by the overload with a configuration section. Adds this process's node of a group to the actor
-    /// system, with ready-made options.
-    /// </summary>
-    /// <remarks>
-    /// See <see cref="WithRaftGroup{TMachine}(AkkaConfigurationBuilder, string, Action{RaftGroupOptions}?)"/>.
-    /// </remarks>
-    /// <typeparam name="TMachine">The state machine. Its constructor can have services as parameters.</typeparam>
-    /// <param name="akka">The configuration of the actor system.</param>
-    /// <param name="group">The group's name, the same on all its nodes.</param>
-    /// <param name="options">The node's options.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static AkkaConfigurationBuilder WithRaftGroup<TMachine>(
-        this AkkaConfigurationBuilder akka, string group, RaftGroupOptions options)
-        where TMachine : class, IStateMachine
-    {
         var node = new HostedGroup(group, options, ServicesOf, MachineServices.Create<TMachine>);
         return akka.With<TMachine>(node)
             .WithChecks(group, probe => NodeChecks.Of(probe, node.Latest is { } own ? [own] : [], asShards: false));

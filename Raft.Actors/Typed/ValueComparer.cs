@@ -31,7 +31,6 @@ internal sealed class ValueComparer
     private Dictionary<object, object>? _copies;
     private bool _isExact;
     private bool _trustsEquals;
-    private bool _isLenient;
     private IReadOnlyList<object>? _compared;
     private int _depth;
 
@@ -46,13 +45,6 @@ internal sealed class ValueComparer
     /// </summary>
     public static string? OfMessage(object? written, object? read) =>
         new ValueComparer(true) { _trustsEquals = true }.Describe(written, read);
-
-    /// <summary>
-    /// The differences that are certainly a loss. As <see cref="OfMessage"/>, but neither comparers nor the private
-    /// fields of a collection count.
-    /// </summary>
-    public static string? OfData(object? written, object? read) =>
-        new ValueComparer(true) { _trustsEquals = true, _isLenient = true }.Describe(written, read);
 
     /// <summary>
     /// As <see cref="AreIdentical"/>, for <see cref="StorableTypes"/>. Only a type with a converter can have ignored
@@ -184,7 +176,7 @@ internal sealed class ValueComparer
                 " is a set, and comes back as a list. Declare it as a set, or store a list",
             (IDictionary, not IDictionary) when _hasPrivateFields =>
                 " is a dictionary, and comes back as a list. Declare it as a dictionary, or store a list",
-            (IEnumerable, IEnumerable) when _hasPrivateFields && !_isLenient
+            (IEnumerable, IEnumerable) when _hasPrivateFields
                 && !ComparerOf(one).IsLike(ComparerOf(other)) => " has another comparer",
             (IEnumerable a, IEnumerable b) => CompareItems(a, b, shape)
                 ?? (one.GetType() == other.GetType() ? CompareMembers(one, other, shape, withPrivate: false) : null),
@@ -219,7 +211,7 @@ internal sealed class ValueComparer
         {
             if (isIgnored && !(_compared is not null && isPublic && field.IsInitOnly))
                 continue;
-            if ((isPublic || withPrivate || (isIncluded && _hasPrivateFields && !_isLenient))
+            if ((isPublic || withPrivate || (isIncluded && _hasPrivateFields))
                 && (isPublic || _compared is null || !one.Equals(other))
                 && Compare(field.GetValue(one), field.GetValue(other)) is { } found)
                 return isPublic || _compared is not null ? $".{name}{found}"

@@ -83,8 +83,3 @@ public sealed record HttpLimits
     /// <summary>The most requests a second from one address.</summary>
     public int MaxRequestsPerSecond { get; init; } = 200_000;
 }
-
-/// <summary>TLS between the nodes. It remains for programs that were written against earlier versions.</summary>
-/// <param name="Identity">Returns the node's current certificate and key, for each connection.</param>
-/// <param name="Nodes">Returns the current authorities for nodes.</param>
-public sealed record PeerTls(Func<PemIdentity> Identity, Func<Trust> Nodes);

@@ -9,7 +9,7 @@ namespace Raft.Host.Security;
 /// PoisonPill but not a Kill, and each of them would stop the node.
 /// </summary>
 /// <param name="system">The system.</param>
-public class SafeMiscMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+public sealed class SafeMiscMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private readonly MiscMessageSerializer _all = new(system);
 
@@ -28,8 +28,3 @@ public class SafeMiscMessageSerializer(ExtendedActorSystem system) : SerializerW
             ? message
             : RefusedMessage.Instance;
 }
-
-/// <summary>The name of <see cref="SafeMiscMessageSerializer"/> in older configurations.</summary>
-/// <param name="system">The system.</param>
-[Obsolete("Use SafeMiscMessageSerializer.")]
-public sealed class HarmlessSerializer(ExtendedActorSystem system) : SafeMiscMessageSerializer(system);

@@ -1,8 +1,6 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
-using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
@@ -66,26 +64,6 @@ public static class RaftShardsHosting
     public static async Task<RaftShards> GetRaftShards<TMachine>(
         this IRequiredActor<TMachine> router, CancellationToken cancel = default) =>
         RaftShards.Of(await router.GetAsync(cancel).ConfigureAwait(false));
-
-    /// <summary>
-    /// Superseded by <c>AddRaftClient</c>. Waits until the shards have started, and returns a client that sends each
-    /// request to the shard of its key. It has no change feed, because each shard has its own.
-    /// </summary>
-    /// <typeparam name="TMachine">The state machine of the shards.</typeparam>
-    /// <param name="router">The actor that <c>WithRaftShards</c> has registered.</param>
-    /// <param name="timeout">The time limit of each request; 30 s by default.</param>
-    /// <param name="cancel">Cancels the wait.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static async Task<IRaftClient<TMachine>> GetShardsClient<TMachine>(
-        this IRequiredActor<TMachine> router, TimeSpan? timeout = null, CancellationToken cancel = default)
-        where TMachine : RaftMachine
-    {
-        var shards = await router.GetRaftShards(cancel).ConfigureAwait(false);
-        return new MachineClient<TMachine>(() => Task.FromResult(shards.ToRoute()), timeout, json: null)
-        {
-            Proxy = ShardRouter.Props(shards),
-        };
-    }
 
     /// <summary>
     /// Waits until the shards have read their disk. A damaged one only degrades its host, so that the others serve and

@@ -23,10 +23,6 @@ internal static class ClientFactory
             SessionIdleLimit = first.Settings.SessionIdleLimit / 2,
         });
 
-    /// <summary>The same for a node that may start later, and for which all requests wait.</summary>
-    public static RaftClient AwaitingNode(ActorSystem system, string group, Func<OwnNode?> own) =>
-        Start(system, null, Defaults(system, group) with { Own = own, AwaitsNode = true });
-
     /// <summary>The client of a group in other processes.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="group">The group's name.</param>

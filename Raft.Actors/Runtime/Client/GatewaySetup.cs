@@ -19,9 +19,6 @@ internal sealed record GatewaySetup
     /// </summary>
     public Func<OwnNode?>? Own { get; init; }
 
-    /// <summary>Whether requests that only that node can answer wait for the next one when it has stopped.</summary>
-    public bool AwaitsNode { get; init; }
-
     /// <summary>The monotonic clock.</summary>
     public required Func<TimeSpan> Clock { get; init; }
 
@@ -42,10 +39,4 @@ internal sealed record GatewaySetup
     /// answer to an earlier request can still arrive.
     /// </summary>
     public long LastCall { get; set; }
-
-    /// <summary>Why no request can succeed after the stop of a node, as a sentence; null if one can.</summary>
-    /// <param name="node">The node in this process, or null.</param>
-    /// <param name="mayLeave">Whether another member may get the request.</param>
-    public string? EndOf(OwnNode? node, bool mayLeave) =>
-        node?.EndedBecause is { } reason && !AwaitsNode && !(mayLeave && node.HasOthers) ? reason : null;
 }

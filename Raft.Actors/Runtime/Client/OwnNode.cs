@@ -68,6 +68,11 @@ internal sealed record OwnNode(NodeId Id, IActorRef Actor, NodeLink Link, IPeers
         { IsCompleted: true } => "this node has stopped",
         _ => null,
     };
+
+    /// <summary>Why no request can succeed since its stop, as a sentence; null if one can.</summary>
+    /// <param name="mayLeave">Whether another member may get the request.</param>
+    public string? EndOfRequests(bool mayLeave) =>
+        EndedBecause is { } reason && !(mayLeave && HasOthers) ? reason : null;
 }
 
 /// <summary>What the replica in this process is to its group.</summary>

@@ -364,7 +364,7 @@ public sealed class RaftClient : IDisposable
     }
 
     private string? EndOf(bool mayLeave) =>
-        Setup?.EndOf(Own?.Invoke(), mayLeave) ?? (_ended.IsCompletedSuccessfully ? _ended.Result : null);
+        Own?.Invoke()?.EndOfRequests(mayLeave) ?? (_ended.IsCompletedSuccessfully ? _ended.Result : null);
 
     /// <summary>The empty node of a placed shard never gets a state, so even a stale query needs a replica.</summary>
     private bool IsQueryOfAbsentShard(IClientRequest request) =>

@@ -38,9 +38,6 @@ internal sealed class Handlers
     /// <summary>Reads and writes the messages if a catalog describes them; otherwise null.</summary>
     public IStoredMessages? Stored { get; set; }
 
-    /// <summary>Decides about a type or a snapshot that would lose something.</summary>
-    public TypeChecks Checks { get; } = new();
-
     /// <summary>The feature level of the highest version among the stored types.</summary>
     public int Level => TypedBytes.LevelBase + _version;
 
@@ -72,12 +69,8 @@ internal sealed class Handlers
                 $"The handler of {command.Name} is async, but a command cannot wait. Emit an effect for this work");
     }
 
-    /// <summary>The constructor has ended, and the machine has a node that logs its warnings.</summary>
-    public void Close(Action<string> warn)
-    {
-        _isClosed = true;
-        Checks.LogTo(warn);
-    }
+    /// <summary>The constructor has ended.</summary>
+    public void Close() => _isClosed = true;
 
     public void CheckIsOpen()
     {
@@ -169,12 +162,8 @@ internal sealed class Handlers
     public int Check(Type type, string place, bool isReply = false)
     {
         var version = Bytes.Format!.Check(type, place, isReply);
-        foreach (var loss in Bytes.Format.LossesOf(type))
-        {
-            if (Checks.Refusal($"{place} cannot be stored: {loss}") is { } reason)
-                throw new InvalidOperationException(reason);
-        }
-
-        return version;
+        return Bytes.Format.LossesOf(type).FirstOrDefault() is { } loss
+            ? throw new InvalidOperationException($"{place} cannot be stored: {loss}")
+            : version;
     }
 }

@@ -227,7 +227,7 @@ public abstract class RaftMachine : IObjectMachine
     {
         foreach (var host in Runner.All)
         {
-            host.Handlers.Close(warn);
+            host.Handlers.Close();
             host.Warn = warn;
         }
     }

@@ -148,7 +148,7 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
                     "it would lack pending effects that this release cannot reproduce. Let them end on a node that "
                     + "knows them, or give them up");
             var state = new StreamedState(handlers.Bytes.Format!, step.State, type, isInvariant);
-            if (handlers.Checks.Refusal(state.DifferenceOnReading()) is { } reason)
+            if (state.DifferenceOnReading() is { } reason)
                 throw new UnrestorableStateException(reason);
             state.WriteTo(target);
             step.PendingWork.WriteTo(target);

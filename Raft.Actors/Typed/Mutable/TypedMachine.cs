@@ -22,7 +22,6 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 {
     private readonly TypedBytes _bytes;
     private readonly int _formatLevel;
-    private readonly TypeChecks _checks = new();
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
@@ -159,7 +158,6 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     void IObjectMachine.Start(Action<string> warn)
     {
         _warn = warn;
-        _checks.LogTo(warn);
         foreach (var doubt in _bytes.Format?.RisksOf(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
             warn(doubt);
     }
@@ -251,10 +249,8 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 return "CreateEmpty returns the running state machine. Return a new one, or null";
             var comparers = RestoreCheck.ComparersOf(second);
             second.Restore((TState)copy());
-            if (RestoreCheck.LostComparer(comparers, second) is { } path && _checks.Refusal(
-                $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection")
-                is { } lost)
-                return lost;
+            if (RestoreCheck.LostComparer(comparers, second) is { } path)
+                return $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection";
             var again = second.Capture();
             if (_warn is { } warn && RestoreCheck.SharedPart(again, second.Capture()) is { } shared)
             {
@@ -263,10 +259,11 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                     + "written, that command counts twice after a restart. Return a deep copy, or make it immutable");
             }
 
-            const string problem = "after Restore, a second state machine captures another state";
-            return asJson ? Judge(problem, state, again, ValueComparer.OfAllFields(state, again))
-                : ValueComparer.OfPublicMembers(state, again) is { } difference ? $"{problem}: {difference}"
-                : null;
+            var difference =
+                asJson ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
+            return difference is null
+                ? null
+                : $"after Restore, a second state machine captures another state: {difference}";
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
         {
@@ -274,12 +271,6 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 + $"state: {broken.Message}";
         }
     }
-
-    /// <summary>Returns the reason to refuse a snapshot, or null. What Equals ignores can be a cache.</summary>
-    private string? Judge(string problem, TState state, object copy, string? difference) =>
-        difference is null ? null
-        : ValueComparer.OfData(state, copy) is { } loss ? $"{problem}: {loss}"
-        : _checks.Refusal($"{problem}: {difference}");
 
     private sealed class Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine, TState state, bool asJson)
         : IMachineImage
@@ -315,8 +306,9 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 var difference = machine._bytes.Json?.ReferenceHandler is null
                     ? ValueComparer.OfAllFields(state, copy)
                     : ValueComparer.OfGraph(state!, copy);
-                return machine.Judge(changed, state!, copy, difference)
-                    ?? machine.ProblemOfRestore(state!, () => copy, asJson);
+                return difference is null
+                    ? machine.ProblemOfRestore(state!, () => copy, asJson)
+                    : $"{changed}: {difference}";
             }
             catch (OutOfMemoryException)
             {

@@ -307,22 +307,6 @@ public sealed class AnalyzerSpecs
         """);
 
     [Fact]
-    public Task A_hidden_extension_method_is_an_error_only_where_the_new_member_would_stop_the_node() => Check("""
-        public static class Ids { public static Guid NewGuid(this CommandContext context) => default; }
-
-        public abstract class Old : TypedMachine<Do, Ask, Guid, int>
-        {
-            protected override Guid Apply(CommandContext context, Do next) =>
-                next.Number > 0 ? Ids.NewGuid(context) : context.NewGuid();         // RAFT013
-        }
-
-        public sealed class Desk : RaftMachine<Guid>
-        {
-            public Desk() : base(default) => Command((Do _) => State = Context.NewGuid());
-        }
-        """);
-
-    [Fact]
     public Task Operators_are_followed() => Check("""
         public readonly record struct Due(long Ticks)
         {

@@ -25,7 +25,7 @@ public sealed class StopSpecs : IAsyncLifetime
     {
         _node.Start();
         await _node.Set("x", "1");
-        var (groups, first) = (RaftGroups.For(_node.System), _node.Group);
+        var (groups, first) = (RaftGroups.Get(_node.System), _node.Group);
         Assert.Same(first, groups.Find("disk"));
 
         await first.Stop().WaitAsync(DiskNode.MaxWait);

@@ -79,7 +79,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
                 $"--raft:replay:onChange={onChange}", "--raft:askTimeout=60s",
             ],
         });
-        builder.Services.AddSingleton(new Price(price)).AddAkka("shop", akka => akka
+        builder.Services.AddSingleton(new Price(price)).AddRaftClient<PricedCafe>("cafe").AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .WithActors((system, _) => _groups = RaftGroups.Get(system))
             .WithRaftShards<PricedCafe>("cafe", 2, builder.Configuration.GetSection("raft"), _ => "till"));
@@ -88,7 +88,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
         {
             await host.StartAsync();
             var required = host.Services.GetRequiredService<IRequiredActor<PricedCafe>>();
-            await work(await required.GetShardsClient(), await required.GetRaftShards());
+            await work(host.Services.GetRequiredService<IRaftClient<PricedCafe>>(), await required.GetRaftShards());
         }
         finally
         {

@@ -54,7 +54,7 @@ public sealed class HostingSpecs : IDisposable
             .AddRaftGroup<Bank>("bank", Settle));
         await host.StartAsync();
 
-        Assert.Same(RaftGroups.For(theirs).Find("bank"), host.Services.GetRequiredKeyedService<RaftGroup>("bank"));
+        Assert.Same(RaftGroups.Get(theirs).Find("bank"), host.Services.GetRequiredKeyedService<RaftGroup>("bank"));
         Assert.Equal("shared", host.Services.GetRequiredService<RaftGroup>().Name);
         var shared = new ReplicatedContainers(host.Services.GetRequiredService<RaftGroup>().Client, MaxWait);
         Assert.True((await shared.Value<int>("kept").Set(4)).IsCommitted);

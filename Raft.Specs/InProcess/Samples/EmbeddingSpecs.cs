@@ -111,7 +111,7 @@ public sealed class EmbeddingSpecs : IDisposable
     {
         var system = ActorSystem.Create("theirs", ConfigurationFactory.ParseString(Theirs("own")));
         await Write(system, "their own event");
-        var groups = RaftGroups.For(system);
+        var groups = RaftGroups.Get(system);
         var section = system.Settings.Config.GetConfig("raft");
         var first = RaftSettings.Create(ConfigurationFactory.ParseString(Node("a")).WithFallback(section));
         var second = RaftSettings.Create(ConfigurationFactory.ParseString(Node("b")).WithFallback(section)) with
@@ -144,7 +144,7 @@ public sealed class EmbeddingSpecs : IDisposable
         for (var expected = 4; expected <= 8; expected += 4)
         {
             var system = ActorSystem.Create("theirs", config);
-            var group = RaftGroups.For(system).Start("bank", settings, () => new Bank());
+            var group = RaftGroups.Get(system).Start("bank", settings, () => new Bank());
             var bank = new TypedClient<Deposit, BalanceOf, Balance>(group.Client, system);
 
             Assert.Equal(expected, (await bank.Execute(new Deposit("ana", 4), MaxWait)).Value!.Amount);
@@ -161,7 +161,7 @@ public sealed class EmbeddingSpecs : IDisposable
         var system = ActorSystem.Create("theirs", config);
         var settings = RaftSettings.Create(
             ConfigurationFactory.ParseString(Node("a")).WithFallback(config.GetConfig("raft")));
-        var client = RaftGroups.For(system).Start("bank", settings, () => new Bank()).Client;
+        var client = RaftGroups.Get(system).Start("bank", settings, () => new Bank()).Client;
 
         var strange = await new TypedClient<string, string, Balance>(client, system).Execute("give me all", MaxWait);
         var question = await new TypedClient<string, string, Balance>(client, system)
@@ -187,7 +187,7 @@ public sealed class EmbeddingSpecs : IDisposable
         var settings = RaftSettings.Create(members.WithFallback(config.GetConfig("raft")));
 
         var wrong = Assert.Throws<RaftConfigException>(
-            () => RaftGroups.For(system).Start("bank", settings, () => new Bank()));
+            () => RaftGroups.Get(system).Start("bank", settings, () => new Bank()));
 
         Assert.Equal("akka.actor.provider", wrong.Key);
     }

@@ -50,6 +50,6 @@ public sealed class PackedAnalyzerSpecs : IDisposable
         Assert.Contains("warning RAFT001: DateTime.UtcNow differs from node to node. Use Context.UtcNow", output);
         Assert.Contains("warning RAFT003: Guid.NewGuid differs from node to node. Use Context.NewGuid()", output);
         Assert.Contains("error RAFT001", strict.Message);
-        Assert.Contains("warning RAFT009", strict.Message);     // a strict project of 0.4.0 must still build
+        Assert.Contains("error RAFT009", strict.Message);
     }
 }

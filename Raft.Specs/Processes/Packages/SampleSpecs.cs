@@ -97,8 +97,6 @@ public sealed class SampleSpecs : IDisposable
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
         Assert.Contains("Passed!", await _folder.Dotnet(["test", "InMemory.Specs", .. options]));
         await _folder.Dotnet(["build", "InMemory", "--no-restore", "-o", "second", .. options]);
-        // It imports all namespaces that it needs, so the package adds no global using.
-        Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
         var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "InMemory.Specs", "Version1.cs"));
         await _folder.Write("InMemory/Inventory.cs", first.Replace(".Version1;", ";", StringComparison.Ordinal));
         await _folder.Write("InMemory/Program.cs", FirstProgram);

@@ -54,8 +54,6 @@ public sealed partial class TemplateSpecs : IDisposable
 
         Assert.Equal(3, output.Split("Passed!").Length - 1);
         Assert.DoesNotMatch("warning (CS|RAFT)", output);
-        // They import all namespaces that they need, so the package adds no global using.
-        Assert.Empty(Directory.GetFiles(_folder.Path, "RaftOldNames.g.cs", SearchOption.AllDirectories));
 
         bool IsGenerated(string file) => !file.Contains(".hive", StringComparison.Ordinal);
     }

@@ -45,7 +45,6 @@ public sealed class PuritySpecs
     private static readonly (string File, string Member)[] Allowed =
     [
         ("AkkaFormat.cs", "Akka."),                                 // the serializers that a TypedMachine chose
-        ("TypeChecks.cs", "System.Environment::Get"),               // whether this node refuses a type, or warns
         ("StreamedState.cs", "System.Threading.Thread::"),          // checks an image while it is written
         ("AdminMessages.cs", "System.Threading.Tasks.Task::Run"),   // releases a backup that nobody waits for
         ("DurableFile.cs", "System.Guid::NewGuid"),                 // names an unfinished file

@@ -31,7 +31,7 @@ internal static class SplitMember
         new Thread(() => EndWithParent()) { IsBackground = true }.Start();
         using var system = ActorSystem.Create(config.GetString("system"), config);
         if (config.GetBoolean(HasLeases))
-            RaftGroups.For(system).Start(
+            RaftGroups.Get(system).Start(
                 "leases", RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine());
         if (config.GetString("akka.actor.provider") == "cluster")
             system.ActorOf(Props.Create(() => new MemberPrinter()));

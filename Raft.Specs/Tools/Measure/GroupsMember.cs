@@ -29,7 +29,7 @@ internal sealed class GroupsMember : ICalledNode
         var listener = system.ActorOf(Props.Create(() => new RoleListener(_roles)));
         system.EventStream.Subscribe(listener, typeof(LeadershipChanged));
         var (settings, isTyped) = (RaftSettings.Create(config.GetConfig("raft")), config.GetBoolean("typed"));
-        var groups = RaftGroups.For(system).StartShards(
+        var groups = RaftGroups.Get(system).StartShards(
             "group", config.GetInt("groups"), settings, () => isTyped ? new Texts() : new KeyValueMachine());
         _stores = [.. groups.Select(group => new KeyValueStore(group.Client))];
         _texts = [.. groups.Select(group => group.Client.For<Texts>(Patience))];

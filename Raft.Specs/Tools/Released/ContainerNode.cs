@@ -33,7 +33,7 @@ internal static class ContainerNode
         using var system = ActorSystem.Create("shop", config);
         var client = config.HasPath("nodes")
             ? RaftClient.Connect(system, Group, config.GetStringList("nodes").Select(Address.Parse))
-            : RaftGroups.For(system)
+            : RaftGroups.Get(system)
                 .Start(Group, RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine()).Client;
         var containers = new ReplicatedContainers(client, TimeSpan.FromSeconds(30));
         using var end = new CancellationTokenSource();

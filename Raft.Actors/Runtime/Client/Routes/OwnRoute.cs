@@ -22,7 +22,7 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     {
         _mayLeave |= submit.MayLeave;
         Look(now, isNeeded: true);
-        if (Setup.EndOf(_failover.Own, submit.MayLeave) is { } reason)
+        if (_failover.Own?.EndOfRequests(submit.MayLeave) is { } reason)
             submit.Complete(PendingCall.NotSent(submit.Request, reason));
         else
             base.Accept(submit, now);
@@ -98,8 +98,8 @@ internal sealed class OwnRoute(Func<OwnNode?> own, GatewaySetup setup, IActorCon
     /// <summary>Answers the requests that depend on a node that has stopped, and gives up the session.</summary>
     private void EndCallsOf(OwnNode? node)
     {
-        var areOthers = Setup.EndOf(node, mayLeave: true) is null;
-        var reason = Setup.EndOf(node, mayLeave: false);
+        var areOthers = node?.EndOfRequests(mayLeave: true) is null;
+        var reason = node?.EndOfRequests(mayLeave: false);
         Calls.Close(reason ?? "", call => reason is not null && !(areOthers && MayLeave(call)));
     }
 

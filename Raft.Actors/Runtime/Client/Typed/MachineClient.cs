@@ -36,9 +36,6 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     private readonly TimeSpan _timeout = timeout ?? DefaultTimeout;
     private volatile Connection? _connection;
 
-    /// <summary>The actor for <see cref="ProxyProps"/>, or null for the usual one.</summary>
-    public Props? Proxy { get; init; }
-
     /// <summary>Asks for the versions of the machine, and activates them.</summary>
     public VersionCalls VersionCalls => field ??= new VersionCalls(Groups, _timeout);
 
@@ -108,7 +105,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public async Task<IEnumerable<RaftClient>> Groups(CancellationToken cancel) =>
         (await Connect(cancel).ConfigureAwait(false)).Route.All();
 
-    public Props ProxyProps() => Proxy ?? GroupActor.Props(new MachineRequests(this), _timeout);
+    public Props ProxyProps() => GroupActor.Props(new MachineRequests(this), _timeout);
 
     public async IAsyncEnumerable<RaftChange<TState>> Changes<TState>([EnumeratorCancellation] CancellationToken cancel)
     {

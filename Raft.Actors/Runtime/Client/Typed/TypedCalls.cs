@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Akka.Actor;
-using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
@@ -9,12 +7,10 @@ namespace Raft.Actors.Client;
 
 /// <summary>Sends typed commands and queries as bytes, and reads their replies. Both typed clients use it.</summary>
 /// <param name="bytes">The formats of the machine.</param>
-/// <param name="nullRefusal">
-/// Gets the problem of a command with a null that its types do not declare. Returns the refusal, or null to send it.
-/// </param>
-internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRefusal = null)
+internal sealed class TypedCalls(TypedBytes bytes)
 {
-    private readonly TypeChecks _checks = new();
+    /// <summary>Whether a query may have a null that its types do not declare. A command never may.</summary>
+    public bool AllowsNullInQueries { get; init; }
 
     /// <summary>Whether older nodes may need a query in Akka's format.</summary>
     public bool MovesFromAkka { get; init; }
@@ -58,10 +54,9 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
             return new(new ReadAnswer.Unavailable($"the catalog lacks this release: {refusal}"), default);
         for (var asJson = bytes.HasJson; ; asJson = false)
         {
-            // A RaftMachine checks its queries as strictly as its commands.
-            if ((nullRefusal is null
-                ? bytes.TryWriteCommand(query, declared, asJson, out var problem)
-                : bytes.TryWrite(query, declared, asJson, out problem)) is not { } written)
+            if ((AllowsNullInQueries
+                ? bytes.TryWrite(query, declared, asJson, out var problem)
+                : bytes.TryWriteCommand(query, declared, asJson, out problem)) is not { } written)
                 return new TypedReadAnswer<TReply>(new ReadAnswer.Unavailable(problem), default);
             var outcome = await client.Read(options with { Query = written }, Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false);
@@ -85,11 +80,10 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
     private Task<TypedAnswer<TReply>> Send<TReply>(
         RaftClient client, object command, Type declared, bool asJson, TimeSpan timeout, CancellationToken cancel)
     {
-        if (Write(command, declared, asJson, out var problem) is not { } written)
+        if (bytes.TryWriteCommand(command, declared, asJson, out var problem) is not { } written)
             return Refused(problem);
-        if (bytes.DifferenceOnReading(command, written, declared) is { } changed
-            && RefusalOf(changed, client) is { } reason)
-            return Refused(reason);
+        if (bytes.DifferenceOnReading(command, written, declared) is { } changed)
+            return Refused(changed);
         var sent = client.Submit(new ClientCommand(written), timeout, bytes, TypedAnswer<TReply>.Of, cancel);
         return bytes.HasAkkaForm(written) ? OrInAkkaForm(sent, client, command, declared, timeout, cancel) : sent;
 
@@ -119,24 +113,5 @@ internal sealed class TypedCalls(TypedBytes bytes, Func<string, string?>? nullRe
             ? await Send<TReply>(client, command, declared, asJson: false, Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false)
             : answer;
-    }
-
-    private string? RefusalOf(string problem, RaftClient client)
-    {
-        if (client.Gateway is ActorRefWithCell { Underlying.System.Log: var log })
-            _checks.LogTo(warning => log.Warning("{0}", warning));
-        return _checks.Refusal(problem);
-    }
-
-    private ReadOnlyMemory<byte>? Write(object command, Type declared, bool asJson, out string problem)
-    {
-        if (bytes.TryWriteCommand(command, declared, asJson, out problem) is { } written)
-            return written;
-        if (nullRefusal is null || bytes.TryWrite(command, declared, asJson, out _) is not { } withNull)
-            return null;
-        if (nullRefusal(problem) is not { } reason)
-            return withNull;
-        problem = reason;
-        return null;
     }
 }

@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Akka.Actor;
-using Akka.Event;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -103,9 +101,6 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
     where TQuery : notnull
     where TAnswer : notnull
 {
-    // Clients can be short-lived, and a warning must not repeat with each.
-    private static readonly ConditionalWeakTable<ActorSystem, TypeChecks> Checks = [];
-
     private TypedCalls? _calls;
 
     /// <summary>Creates the client of a group that has a node in this process.</summary>
@@ -171,21 +166,14 @@ public sealed class TypedClient<TCommand, TQuery, TAnswer>(RaftClient client, Ac
             .Read<TAnswer>(client, query, typeof(TQuery), options, timeout, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>A machine can handle a null that its types do not declare, so the operator can allow one.</summary>
-    private string? RefusalOfNull(string problem)
-    {
-        var (checks, log) = (Checks.GetOrCreateValue(system), system.Log);
-        checks.LogTo(warning => log.Warning("{0}", warning));
-        return checks.Refusal(problem);
-    }
-
     private async Task<TypedCalls> Prepare(CancellationToken cancel)
     {
         var json = Json ?? (TypeNames.Below(typeof(TCommand)).Count > 0
             ? await TypedCalls.JsonOf(client, cancel).ConfigureAwait(false)
             : null);
-        return _calls = new TypedCalls(TypedBytes.For(typeof(TCommand), system, json), RefusalOfNull)
+        return _calls = new TypedCalls(TypedBytes.For(typeof(TCommand), system, json))
         {
+            AllowsNullInQueries = true,
             MovesFromAkka = TypeNames.MovesFromAkka(typeof(TCommand)),
         };
     }

@@ -32,7 +32,7 @@ public sealed class SerializerSpecs : IDisposable
     {
         Assert.All(RandomValues.Types, type => Assert.Equal(JsonSerializerId, SerializerIn(_embedding, type)));
 
-        RaftGroups.For(_embedding);
+        RaftGroups.Get(_embedding);
 
         Assert.All(RandomValues.Types, type =>
             Assert.Equal(RaftSerializer.SerializerId, SerializerIn(_embedding, type)));
@@ -41,7 +41,7 @@ public sealed class SerializerSpecs : IDisposable
     [Fact]
     public void Every_type_is_unchanged_after_serialization_by_Akka()
     {
-        RaftGroups.For(_embedding);
+        RaftGroups.Get(_embedding);
         Assert.All(RandomValues.Types, type =>
         {
             var message = new RandomValues(3).Draw(type);

@@ -146,7 +146,7 @@ public sealed class AutopilotGroupSpecs : IAsyncLifetime
         var config = ConfigurationFactory.ParseString(settings).WithFallback(ConfigOf(name, port));
         var system = ActorSystem.Create("shop", config);
         _systems.Add(name, system);
-        _groups.Add(name, RaftGroups.For(system).Start(
+        _groups.Add(name, RaftGroups.Get(system).Start(
             "kv", RaftSettings.Create(config.GetConfig("raft")), () => new KeyValueMachine()));
     }
 

@@ -34,7 +34,7 @@ public sealed class HostedShardsSpecs : IDisposable
     {
         using var host = await Start<Bank>(3);
         var required = host.Services.GetRequiredService<IRequiredActor<Bank>>();
-        var (bank, shards) = (await required.GetShardsClient(), await required.GetRaftShards());
+        var (bank, shards) = (ClientOf(host), await required.GetRaftShards());
 
         foreach (var account in Accounts)
         {
@@ -157,22 +157,23 @@ public sealed class HostedShardsSpecs : IDisposable
     }
 
     [Fact]
-    public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (bank, account) =>
+    public Task Both_hosts_serve_all_keys_at_each_step_of_a_move() => Move<Bank>(async (host, account) =>
     {
-        await (await bank.GetShardsClient()).Send(new Deposit(account, 1));
-        return (await bank.ActorRef.Ask<TypedReadAnswer<long>>(new BalanceOf(account), MaxWait)).Value;
+        await ClientOf(host).Send(new Deposit(account, 1));
+        var router = BankOf<Bank>(host).ActorRef;
+        return (await router.Ask<TypedReadAnswer<long>>(new BalanceOf(account), MaxWait)).Value;
     });
 
     [Fact]
-    public Task The_shards_of_a_mutable_machine_move_too() => Move<Mutable.Bank>(async (bank, account) =>
+    public Task The_shards_of_a_mutable_machine_move_too() => Move<Mutable.Bank>(async (host, account) =>
     {
-        var (shards, deposit) = (await bank.GetRaftShards(), new Mutable.Deposit(account, 1));
+        var (shards, deposit) = (await BankOf<Mutable.Bank>(host).GetRaftShards(), new Mutable.Deposit(account, 1));
         Assert.IsType<ReadAnswer.Value>(await shards.ClientFor(account).Barrier(MaxWait));
         return (await shards.Router.Ask<TypedAnswer<Mutable.Balance>>(deposit, MaxWait)).Value!.Amount;
     });
 
     /// <summary>After the last step, only its tombstones tell the old host where the shards are.</summary>
-    private async Task Move<TMachine>(Func<IRequiredActor<TMachine>, string, Task<long>> addOne)
+    private async Task Move<TMachine>(Func<IHost, string, Task<long>> addOne)
         where TMachine : class, IStateMachine
     {
         IHost[] hosts = [await Start<TMachine>(2), await Start<TMachine>(2, node: 1)];
@@ -180,8 +181,8 @@ public sealed class HostedShardsSpecs : IDisposable
         await BothServe();
         for (var shard = 0; shard < 2; shard++)
         {
-            var old = (await BankOf(hosts[0]).GetRaftShards()).Groups[shard];
-            var next = (await BankOf(hosts[1]).GetRaftShards()).Groups[shard];
+            var old = (await BankOf<TMachine>(hosts[0]).GetRaftShards()).Groups[shard];
+            var next = (await BankOf<TMachine>(hosts[1]).GetRaftShards()).Groups[shard];
             await old.Client.Members.AddVoter(new Member(next.Settings.Node, $"127.0.0.1:{_ports[1]}"), MaxWait);
             await next.Client.Members.Remove(old.Settings.Node, MaxWait);
             await Wait.Until("the old node knows of its removal", () => !old.Link.Members!.IsMember(old.Settings.Node));
@@ -208,13 +209,15 @@ public sealed class HostedShardsSpecs : IDisposable
                 await Becomes(host, HealthStatus.Healthy);
                 balance++;
                 foreach (var account in (string[])["ana", "größe"])     // one of each shard
-                    Assert.Equal(balance, await addOne(BankOf(host), account));
+                    Assert.Equal(balance, await addOne(host, account));
             }
         }
-
-        static IRequiredActor<TMachine> BankOf(IHost host) =>
-            host.Services.GetRequiredService<IRequiredActor<TMachine>>();
     }
+
+    private static IRequiredActor<TMachine> BankOf<TMachine>(IHost host) =>
+        host.Services.GetRequiredService<IRequiredActor<TMachine>>();
+
+    private static IRaftClient<Bank> ClientOf(IHost host) => host.Services.GetRequiredService<IRaftClient<Bank>>();
 
     private static Task Becomes(IHost host, HealthStatus status) => Wait.Until(
         $"the host is {status}",
@@ -241,7 +244,7 @@ public sealed class HostedShardsSpecs : IDisposable
             ],
         });
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddRaftClient<Bank>("bank").AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .WithRaftShards<TMachine>("bank", count, builder.Configuration.GetSection("raft"), request => request switch
             {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Client;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -201,14 +202,15 @@ public sealed class FailoverRouteSpecs : IDisposable
     {
         using var cluster = new RaftTestCluster(node => node.Start("diary", () => new Diary()), nodes: 1);
         var node = cluster.WaitForLeader();
-        var client = Actors.RaftGroups.Get(node.System).ClientOf("diary").For<Diary>();
+        var client = ClientOf(node);
         cluster.Wait(Send(client, "a"));
         cluster.Wait(cluster.Start(() => node.Group().Stop()));
         cluster.World.Disk.Erase($"raft-diary-{node.Name}");
         cluster.Wait(cluster.Start(() => Task.FromResult(node.Start("diary", () => new Diary()))));
 
-        Assert.Equal(1, cluster.Wait(Send(ClientOf(node), "b")));
-        Assert.Equal(2, cluster.Wait(Send(ClientOf(node), "c")));
+        var other = ClientFactory.Through(node.System, "diary", node.Group().Node).For<Diary>();
+        Assert.Equal(1, cluster.Wait(Send(other, "b")));
+        Assert.Equal(2, cluster.Wait(Send(other, "c")));
         Assert.Equal(3, cluster.Wait(Send(client, "d")));
 
         Assert.Equal("b c d", cluster.Agreed());

@@ -32,7 +32,6 @@ public sealed class FailoverTableSpecs : IDisposable
     public enum Way
     {
         InjectedClient,
-        ClientOf,
         TypedClient,
         GroupActor,
         Proxy,
@@ -196,7 +195,6 @@ public sealed class FailoverTableSpecs : IDisposable
     private Counter Connect(Way way, TestNode node) => Run(() => Task.FromResult(way switch
     {
         Way.InjectedClient => Of(Injected(RaftGroups.Get(node.System).RouteTo("bank"))),
-        Way.ClientOf => Of(RaftGroups.Get(node.System).ClientOf("bank").For<Bank>()),
         Way.TypedClient => Of(new TypedClient<Mutable.Deposit, Mutable.BalanceOf, Mutable.Balance>(node.Group())),
         Way.GroupActor => Of(node.Group().Node),
         Way.Proxy => Of(node.System.ActorOf(node.Group().Client.For<Bank>().ProxyProps())),

@@ -143,20 +143,20 @@ public sealed class GroupActorSpecs : TestKit
     }
 
     [Fact]
-    public void A_client_of_the_extension_outlives_its_node()
+    public void WhenStarted_waits_for_each_node_of_a_group_and_the_first_client_outlives_its_node()
     {
         using var cluster = new RaftTestCluster(_ => { }, nodes: 1);
         var node = cluster.Nodes[0];
-        var groups = RaftGroups.Get(node.System);
-        var bank = new TypedClient<Deposit, BalanceOf, Balance>(groups.ClientOf("bank"), node.System);
+        TypedClient<Deposit, BalanceOf, Balance>? bank = null;
         for (var life = 1; life <= 2; life++)
         {
-            var (early, started) = (bank.Execute(new Deposit("ana", 1), Calls.Limit), groups.WhenStarted("bank"));
+            var started = RaftGroups.Get(node.System).WhenStarted("bank");
             cluster.Advance(Second);
             var group = node.Start("bank", () => new Bank());
+            bank ??= new(group);
 
             Assert.Same(group, cluster.Wait(started));
-            Assert.Equal(new Balance(life), cluster.Wait(early).Value);
+            Assert.Equal(new Balance(life), cluster.Wait(bank.Execute(new Deposit("ana", 1), Calls.Limit)).Value);
             cluster.Wait(group.Stop());
             cluster.Advance(Second);
         }

@@ -65,8 +65,8 @@ public sealed class FileLockSpecs : IAsyncLifetime
         var second = ActorSystem.Create("second", config);
         try
         {
-            var copy = RaftGroups.For(second).Start("disk", settings, () => new KeyValueMachine());
-            var other = RaftGroups.For(second).Start("other", settings, () => new KeyValueMachine());
+            var copy = RaftGroups.Get(second).Start("disk", settings, () => new KeyValueMachine());
+            var other = RaftGroups.Get(second).Start("other", settings, () => new KeyValueMachine());
 
             var refused = await Assert.ThrowsAsync<RaftNodeFailedException>(
                 () => copy.Stopped.WaitAsync(DiskNode.MaxWait));
