@@ -44,7 +44,7 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The memory that all groups of the process share.</summary>
     internal MemoryAmount Memory { get; init; } = new(MemoryPlans.HeapBytes);
 
-    /// <summary>Settings in an old form, a sentence each. The node logs them when it starts.</summary>
+    /// <summary>Warnings about valid settings, a sentence each. The node logs them when it starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>
@@ -61,6 +61,7 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>Reads the settings with the members of another configuration, because HOCON would merge them.</summary>
     internal static RaftSettings Create(Config raft, Config withMembers)
     {
+        RemovedSettings.Check(raft);
         var read = new SettingsReader(raft, "raft");
         var node = new NodeId(read.Text("node"));
         if (!NodeId.IsValid(node.Value))
@@ -86,7 +87,6 @@ public sealed record RaftSettings : NodeSettings
             Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
             AcceptsLostEntries = read.Switch("accept-lost-entries"),
-            VotesByMark = read.Switch("vote-by-mark"),
             KeepsDiskReserve = read.Switch("keep-disk-reserve"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),

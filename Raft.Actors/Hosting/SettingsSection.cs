@@ -88,6 +88,8 @@ internal sealed class SettingsSection
     private static string Written(string name) => string.Concat(
         name.Split('-').Select((word, i) => i == 0 ? word : char.ToUpperInvariant(word[0]) + word[1..]));
 
+    private static string? Removed(string key) => RemovedSettings.ProblemOf(one => Plain(one) == Plain(key));
+
     private static string Suggest(string key, HoconValue owner)
     {
         var names = owner.GetObject().Items.Keys.ToList();
@@ -112,7 +114,7 @@ internal sealed class SettingsSection
                 // A plug-in can have keys of its own, but not one that is nearly known.
                 if (name is null && known is not null && (!KnownSettings.IsOpen(known)
                     || Spelling.Nearest(Plain(key), known.GetObject().Items.Keys.Select(Plain)) is not null))
-                    throw Bad(child, Suggest(key, known));
+                    throw Bad(child, Removed(path + key) ?? Suggest(key, known));
                 (path, known) = ($"{path}{name ?? key}.", name is null ? null : known!.GetObject().Items[name]);
             }
 

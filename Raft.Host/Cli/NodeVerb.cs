@@ -85,8 +85,6 @@ internal sealed class NodeVerb : Verb
         var plan = NodePlan.Make(
             line.GetValue(_config)!, Settings(line), line.GetValue(_data), CourseSettings.Create);
         var log = new NodeLog(line.InvocationConfiguration.Output, plan.Host.Log, plan.Host.Node);
-        foreach (var warning in plan.SettingWarnings)
-            log.Line(LogEventId.OldSetting, warning);
         foreach (var warning in IgnoredSettings.Warnings(plan.Source.Config, plan.Security?.Peers is not null))
             log.Line(LogEventId.NoEffect, warning);
         foreach (var warning in plan.Warnings)

@@ -31,9 +31,6 @@ public sealed class ConfigSource
     /// <summary>The whole configuration, without defaults.</summary>
     public Config Config { get; }
 
-    /// <summary>The keys that the user wrote.</summary>
-    internal IEnumerable<WrittenKey> Written => _written.Values;
-
     /// <summary>Reads and parses.</summary>
     /// <param name="files">At least one file.</param>
     /// <param name="settings">Options of the form <c>KEY=VALUE</c>.</param>
@@ -47,7 +44,7 @@ public sealed class ConfigSource
     public void Check(Config reference)
     {
         var known = new KnownSettings(reference);
-        foreach (var key in _written.Values.Where(key => !OldSettings.HasNoEffect(key.Name)))
+        foreach (var key in _written.Values)
         {
             var canBeSection = key.Value.StartsWith('{') || key.Value.StartsWith("${", StringComparison.Ordinal);
             var isSection = key.IsSection ? true : canBeSection ? (bool?)null : false;

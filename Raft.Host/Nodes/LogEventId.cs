@@ -27,7 +27,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     public static readonly LogEventId ClassicListening = new("R014", "classic protocol listening", LogImportance.Info);
     public static readonly LogEventId CertificateExpires =
         new("R015", "certificate expires", LogImportance.Warning);
-    public static readonly LogEventId OldSetting = new("R016", "old setting", LogImportance.Warning);
+    // R016 is reserved, because users' filters may know it with another meaning.
     public static readonly LogEventId NoEffect = new("R017", "no effect", LogImportance.Warning);
     public static readonly LogEventId StopTimedOut = new("R018", "stop timed out", LogImportance.Warning);
     public static readonly LogEventId LinesDropped = new("R019", "lines dropped", LogImportance.Warning);
@@ -53,7 +53,7 @@ internal sealed record LogEventId(string Id, string Name, LogImportance Importan
     [
         Listens, Stops, CouldStart, LeadershipTransferred, LeadershipNotTransferred, ControllerListening,
         ControllerCommand, LessSecure, TokensRead, TokensNotRead, CertificatesRead, CertificatesNotRead, AuditFailed,
-        ClassicListening, CertificateExpires, OldSetting, NoEffect, StopTimedOut, LinesDropped, OverLimit, Repair,
+        ClassicListening, CertificateExpires, NoEffect, StopTimedOut, LinesDropped, OverLimit, Repair,
         DataOpened, ElectionWon, ElectionStarted, Follows, LeaderLost, PreVote, NoMember, Autopilot, Members,
         DiskReplaced, PeerReached, PeerLost, AkkaWarning, AkkaError,
     ];

@@ -26,9 +26,6 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
     /// <summary>The course's part of the node; null for a node that is not started.</summary>
     public ICourse? Course { get; private init; }
 
-    /// <summary>The user's settings that have another form now; a sentence each.</summary>
-    public IReadOnlyList<string> SettingWarnings { get; private init; } = [];
-
     /// <summary>Warnings about weak security; a sentence each.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
@@ -58,18 +55,16 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         var source = ConfigSource.Load(files, settings);
         var reference = Reference();
         source.Check(reference);
-        var old = OldSettings.Of(source.Written, reference);
         try
         {
+            RemovedSettings.CheckClasses(source.Config);
             var memory = ClientMemory.Of(source.Config.WithFallback(reference));
             var defaults = memory.Defaults(reference).WithFallback(reference);
-            defaults = OldSettings.CommandSize(source.Config, defaults).WithFallback(defaults);
-            var config = Beside(source, old.Replaced.WithFallback(source.Config).WithFallback(defaults));
+            var config = Beside(source, source.Config.WithFallback(defaults));
             var host = HostSettings.Create(config, data);
             var plan = new NodePlan(source, config, host, RaftSettings.Create(config.GetConfig("raft")))
             {
                 Autopilot = AutopilotSettings.Create(config),
-                SettingWarnings = old.Warnings,
             };
             plan.Raft.CheckFrame(config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size") ?? 0);
             SqliteFile.PageBytesOf(config.GetConfig("raft.journal"), "raft.journal");

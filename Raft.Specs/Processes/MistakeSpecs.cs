@@ -32,8 +32,7 @@ public sealed class MistakeSpecs
     {
         await using var cluster = await ProcessCluster.Start(1);
         await Write(cluster, 1, "key");
-        var snapshots = Actors.Storage.RecordTable.OfSnapshots(
-            Path.Combine(cluster.Data, "node-1", "snapshots.db"), Akka.Configuration.Config.Empty);
+        var snapshots = Actors.Storage.RecordTable.OfSnapshots(Path.Combine(cluster.Data, "node-1", "snapshots.db"));
         await Wait.Until("the node has marked an entry", () =>
         {
             using var table = snapshots.Open();

@@ -28,9 +28,6 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     /// <summary>Where the journal lies.</summary>
     public JournalPlace Place { get; set; }
 
-    /// <summary>Whether a loss makes the node wait for a <see cref="Consensus.LostEntries.Bound"/>.</summary>
-    public bool AwaitsBound { get; set; }
-
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt =>
         _isSaving || node.IsWriting || node.Role is not { Replica: { Lost.LacksState: false } replica }
@@ -97,9 +94,9 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         thread.WarnOfRepair(
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
-            + "Until then this node starts no election, and votes only for a node that has them"
-            + (AwaitsBound ? ", once all voters have said where their logs end" : "")
-            + $". If no voter has them, it {(Place.Consent is null ? "continues without them" : "stops")}. "
+            + "Until then this node starts no election, and votes only for a node that has them, once all voters "
+            + "have said where their logs end. "
+            + $"If no voter has them, it {(Place.Consent is null ? "continues without them" : "stops")}. "
             + "Check the disk", null);
         return MissingTermAndVote(mark);
     }
@@ -170,7 +167,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 ledger.Bootstrap!.Incarnation, ledger.Epoch ?? 0, node.Position, ledger.Term, ledger.VotedFor,
                 ledger.Log.LastTerm, ledger.Log.LastIndex)
             {
-                LastMembers = AwaitsBound ? ledger.Configuration : null,
+                LastMembers = ledger.Configuration,
             };
         mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
         mark = mark with { Digest = node.Replay.Digest(), JournalInside = Place.Inside };

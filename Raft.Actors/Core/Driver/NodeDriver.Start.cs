@@ -46,7 +46,6 @@ internal sealed partial class NodeDriver
         JournalPlace journal = default)
     {
         _mark.Place = journal with { Consent = Settings.AcceptsLostEntries ? null : journal.Consent };
-        _mark.AwaitsBound = !Settings.VotesByMark || journal.Consent is not null || !Abilities.MayVoteByMark;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
@@ -146,7 +145,7 @@ internal sealed partial class NodeDriver
         replica.Levels.Classes = Succession?.Classes;
         replica.Lost.State = lost;
         replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
-        if (_start.Lost is not null && _mark.AwaitsBound)
+        if (_start.Lost is not null)
             replica.Lost.AwaitBound(_start.Lost.LastMembers);
         replica.Founding.HostVeto = _hostVeto;
         replica.Founding.Veto = _veto;

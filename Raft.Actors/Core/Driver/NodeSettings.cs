@@ -33,9 +33,6 @@ public record NodeSettings
     /// <summary>Whether an operator has given the <see cref="JournalPlace.Consent"/>.</summary>
     internal bool AcceptsLostEntries { get; init; }
 
-    /// <summary>Whether a node that has lost entries votes as in 0.7.0, where most did not wait for a bound.</summary>
-    internal bool VotesByMark { get; init; }
-
     /// <summary>Whether a leader refuses new data for a lack of <see cref="DiskRoom"/>.</summary>
     internal bool KeepsDiskReserve { get; init; }
 

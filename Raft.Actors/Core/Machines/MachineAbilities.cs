@@ -35,9 +35,6 @@ internal sealed record MachineAbilities
     /// <inheritdoc cref="IRehearsal.WritesResults"/>
     public bool WritesResults => Rehearsal is { WritesResults: true };
 
-    /// <summary>Whether <c>raft.vote-by-mark</c> applies to it.</summary>
-    public bool MayVoteByMark => !WritesResults;
-
     /// <summary>What <c>raft.on-divergence = auto</c> means for it.</summary>
     public bool StopsIfOutvoted => IsBuiltIn;
 

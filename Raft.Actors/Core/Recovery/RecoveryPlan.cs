@@ -123,8 +123,8 @@ internal sealed record RecoveryPlan(
             yield return new(RecoveryState.Empty, "has no data here");
         else if (RecoveryEvents.RemovalOf(last, Node.Node) is { } removal)
             yield return new(RecoveryState.Removed, "was removed", $"{removal}. Use it only if they are all lost");
-        // After a loss the node does not vote while another voter is gone. If it ignores the setting, its mark says so.
-        var gone = marked is not null || (lost is not null && !Node.VotesByMark) ? Lost?.Append(Node.Node) : Lost;
+        // After a loss the node does not vote while another voter is gone.
+        var gone = lost is not null ? Lost?.Append(Node.Node) : Lost;
         if (gone is not null && !isRecovered && new[] { last.Voters, last.Outgoing }
             .All(voters => voters.IsEmpty || 2 * voters.Except(gone).Count > voters.Count))
             yield return new(RecoveryState.Intact, "keeps its majority");

@@ -71,6 +71,7 @@ internal sealed class JournalEditor : UntypedPersistentActor
         _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, reason.Message)
         {
             IsFaultOfDisk = !SqliteFile.IsDamage(reason.GetBaseException()),
+            IsRefusal = reason is Akka.Configuration.ConfigurationException { InnerException: null },
         });
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>

@@ -30,6 +30,9 @@ public sealed record JournalReport(Ledger Ledger, long LastSequenceNr, string? D
 
     /// <summary>Whether the only <see cref="Damage"/> is <see cref="ForeignEvents"/>, which the ledger omits.</summary>
     internal bool HasForeignEvents { get; init; }
+
+    /// <summary>Whether <see cref="Damage"/> only says why the files must not be used as they are.</summary>
+    internal bool IsRefusal { get; init; }
 }
 
 /// <summary>
@@ -361,7 +364,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         var report = await Run(each ?? (_ => { }), write, snapshot).ConfigureAwait(false);
         return report.Damage is { } damage
             ? throw new InvalidDataException(
-                $"nothing was changed: the data cannot be read after position {report.LastSequenceNr}: {damage}")
+                report.IsRefusal ? $"nothing was changed: {damage}"
+                : $"nothing was changed: the data cannot be read after position {report.LastSequenceNr}: {damage}")
             : report;
     }
 
@@ -387,7 +391,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     {
         using var held = NodeLock.TryTake(system, settings, RaftNode.NameOnDisk(group, settings.Node), out var refusal);
         if (refusal is not null)
-            return new JournalReport(new Ledger(), 0, refusal.Message);
+            return new JournalReport(new Ledger(), 0, refusal.Message) { IsRefusal = true };
         var done = new TaskCompletionSource<JournalReport>(TaskCreationOptions.RunContinuationsAsynchronously);
         var job = new JournalJob(group, settings, each, write, snapshot, done);
         var actor = system.ActorOf(JournalEditor.Props(job));

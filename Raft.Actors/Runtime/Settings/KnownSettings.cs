@@ -32,7 +32,8 @@ internal sealed class KnownSettings(Config reference)
             if (!node.IsObject())
                 return $"{string.Join('.', path.Take(depth))} is one value, not a section";
             if (Child(node, path[depth]) is not { } child)
-                return NoSuch(name, Names(_reference, Root));
+                return RemovedSettings.ProblemOf(string.Join('.', path.Take(1..(depth + 1))).Equals)
+                    ?? NoSuch(name, Names(_reference, Root));
             node = child;
         }
 

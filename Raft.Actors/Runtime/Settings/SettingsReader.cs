@@ -17,7 +17,7 @@ internal sealed class SettingsReader(Config config, string prefix = "")
 
     private readonly List<string> _warnings = [];
 
-    /// <summary>Settings in an old form, a sentence each.</summary>
+    /// <summary>Warnings about valid settings, a sentence each.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>The library's defaults, without the settings that Akka.Remote reads only at its start.</summary>
@@ -108,15 +108,8 @@ internal sealed class SettingsReader(Config config, string prefix = "")
         return value is null ? "(not set)" : $"\"{value}\"";
     }
 
-    private TimeSpan Time(string key, string text)
-    {
-        if (text.Length > 0 && char.IsAsciiLetter(text[^1]))
-            return Durations.TryParse(text, out var span) ? span : config.GetTimeSpan(key, null, allowInfinite: false);
-        // The first version took such a time as milliseconds.
-        var number = long.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
-        _warnings.Add($"{NameOf(key)} = {number} has no unit: it means {number}ms. Write {number}ms.");
-        return TimeSpan.FromMilliseconds(number);
-    }
+    private TimeSpan Time(string key, string text) => !char.IsAsciiLetter(text[^1]) ? throw new FormatException()
+        : Durations.TryParse(text, out var span) ? span : config.GetTimeSpan(key, null, allowInfinite: false);
 
     private T Read<T>(
         string key, Func<string, T> read, Predicate<T> isAllowed, string problem, string? outOfBounds = null)

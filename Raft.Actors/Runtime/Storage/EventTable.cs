@@ -26,12 +26,12 @@ internal sealed class EventTable : IDisposable
     private const int MostUnwrittenBytes = 8_000 << 10;
 
     private const string Insertion = """
-        INSERT INTO event_journal (persistence_id, sequence_nr, timestamp, is_deleted, manifest, payload, serializer_id)
+        INSERT INTO {records} (persistence_id, sequence_nr, timestamp, is_deleted, manifest, payload, serializer_id)
         VALUES (?, ?, ?, 0, ?, ?, ?)
         """;
 
     private const string Create = """
-        CREATE TABLE IF NOT EXISTS event_journal (
+        CREATE TABLE IF NOT EXISTS {records} (
             ordering INTEGER PRIMARY KEY NOT NULL,
             persistence_id VARCHAR(255) NOT NULL,
             sequence_nr INTEGER(8) NOT NULL,
@@ -43,7 +43,7 @@ internal sealed class EventTable : IDisposable
             serializer_id INTEGER(4),
             UNIQUE (persistence_id, sequence_nr)
         );
-        CREATE TABLE IF NOT EXISTS journal_metadata (
+        CREATE TABLE IF NOT EXISTS {numbers} (
             persistence_id VARCHAR(255) NOT NULL,
             sequence_nr INTEGER(8) NOT NULL,
             PRIMARY KEY (persistence_id, sequence_nr)
@@ -66,9 +66,9 @@ internal sealed class EventTable : IDisposable
     public EventTable(ActorSystem system, Config config)
     {
         _system = system;
-        _names = new TableNames(
-            config, Section, ("table-name", "event_journal"), ("metadata-table-name", "journal_metadata"));
-        _file = SqliteFile.Open(config, Section, _names.In(Create));
+        var names = TableNames.Journal;
+        _file = SqliteFile.Open(config, Section, file => file.Run((names = TableNames.OfJournal(file)).In(Create)));
+        _names = names;
         _pageBytes = _file.PageBytes();
         _file.Run($"PRAGMA cache_spill = {MostUnwrittenBytes / _pageBytes}");
         _file.LimitLog(MostLogBytes);
@@ -120,9 +120,9 @@ internal sealed class EventTable : IDisposable
         using var command = Prepare(
             """
             SELECT MAX(highest) FROM (
-                SELECT MAX(sequence_nr) AS highest FROM event_journal WHERE persistence_id = @0
+                SELECT MAX(sequence_nr) AS highest FROM {records} WHERE persistence_id = @0
                 UNION ALL
-                SELECT MAX(sequence_nr) AS highest FROM journal_metadata WHERE persistence_id = @0)
+                SELECT MAX(sequence_nr) AS highest FROM {numbers} WHERE persistence_id = @0)
             """,
             1);
         return command.With(persistenceId).ExecuteScalar() as long? ?? 0;
@@ -133,7 +133,7 @@ internal sealed class EventTable : IDisposable
     {
         using var command = Prepare(
             """
-            SELECT sequence_nr, timestamp, manifest, payload, serializer_id FROM event_journal
+            SELECT sequence_nr, timestamp, manifest, payload, serializer_id FROM {records}
             WHERE persistence_id = @0 AND sequence_nr BETWEEN @1 AND @2
             ORDER BY sequence_nr LIMIT @3
             """,
@@ -158,7 +158,7 @@ internal sealed class EventTable : IDisposable
         Begin();
         DeleteRows(persistenceId, to);
         if (highest <= to)
-            Run("INSERT INTO journal_metadata (persistence_id, sequence_nr) VALUES (@0, @1)", persistenceId, highest);
+            Run("INSERT INTO {numbers} (persistence_id, sequence_nr) VALUES (@0, @1)", persistenceId, highest);
         Commit();
     }
 
@@ -219,8 +219,8 @@ internal sealed class EventTable : IDisposable
 
     private void DeleteRows(string persistenceId, long to)
     {
-        Run("DELETE FROM event_journal WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
-        Run("DELETE FROM journal_metadata WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
+        Run("DELETE FROM {records} WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
+        Run("DELETE FROM {numbers} WHERE persistence_id = @0 AND sequence_nr <= @1", persistenceId, to);
     }
 
     private int WrittenPages(bool reset)

@@ -35,9 +35,9 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
             return;
         var folder = Path.GetDirectoryName(journal)!;
         var stores = ConfiguredStores.In(all).Where(store => Path.GetDirectoryName(store.File) == folder)
-            .Append(RecordTable.OfSnapshots(Path.Combine(folder, "snapshots.db"), Config.Empty));
+            .Append(RecordTable.OfSnapshots(Path.Combine(folder, "snapshots.db")));
         foreach (var store in stores.Distinct())
-            new JournalGuard(store, RecordTable.OfEvents(journal, Config.Empty)).BeforeCreation();
+            new JournalGuard(store, RecordTable.OfEvents(journal)).BeforeCreation();
     }
 
     /// <summary>Makes a folder keep notes if a journal is about to be created, although nodes have run there.</summary>
@@ -82,7 +82,7 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
     /// <exception cref="ConfigurationException">Its journal may be elsewhere.</exception>
     public JournalPlace Admit(IActorRef journal, string id, Consensus.Ledger ledger, long position, Action<string> warn)
     {
-        var inside = IsInside ? $"{Path.GetFileName(events.File)}/{events.Name}" : null;
+        var inside = IsInside ? $"{Path.GetFileName(events.File)}/{TableName()}" : null;
         var verdict = FactsOf(id, mark => JournalFacts.LacksEntriesOfAnother(mark, inside!, ledger, position))?.Verdict;
         if (verdict == JournalVerdict.Unconfirmed)
             throw new ConfigurationException(Refusal(verdict.Value, id)!);
@@ -143,9 +143,22 @@ internal sealed class JournalGuard(RecordTable snapshots, RecordTable events)
             var (stamp, highest) = (journal?.Stamp() ?? JournalStamp.None, journal?.HighestNumberOf(id) ?? 0);
             return _notes.Read(id) == note ? new(stamp, highest, note, last, _refusals.Has(id)) : FactsOf(id);
         }
-        catch (SqliteException)
+        catch (Exception e) when (e is SqliteException or ConfigurationException)
         {
             return null;
+        }
+    }
+
+    private string TableName()
+    {
+        try
+        {
+            using var journal = events.Open();
+            return journal?.Name ?? TableNames.Journal.Records;
+        }
+        catch (SqliteException)
+        {
+            return TableNames.Journal.Records;  // the plug-in reports any damage
         }
     }
 

@@ -8,9 +8,9 @@ namespace Raft.Actors.Storage;
 
 /// <summary>The table of the journal or of the snapshots, for a look at its nodes without the plug-in.</summary>
 /// <param name="File">The full path of the database.</param>
-/// <param name="Name">The name of the table.</param>
+/// <param name="FindNames">Finds the table in the open database.</param>
 /// <param name="Selection">The end of the query for the records of one node that can show its history.</param>
-internal sealed record RecordTable(string File, string Name, string Selection)
+internal sealed record RecordTable(string File, Func<SqliteConnection, TableNames> FindNames, string Selection)
 {
     /// <summary>
     /// Selects all rows of the node <c>@0</c>. The ids of its mark and of its images continue with a slash, and 0 is
@@ -20,28 +20,23 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
     private const int BusySeconds = 5;
 
-    /// <summary>The table with the highest number of each actor whose events are all deleted, or null.</summary>
-    private string? Metadata { get; init; }
+    public static RecordTable OfEvents(string file) =>
+        new(file, TableNames.OfJournal, "manifest IN ('NF', 'EA') ORDER BY sequence_nr");
 
-    public static RecordTable OfEvents(string file, Config plugin) => new(
-        file, plugin.GetString("table-name", "event_journal"), "manifest IN ('NF', 'EA') ORDER BY sequence_nr")
-    {
-        Metadata = plugin.GetString("metadata-table-name", "journal_metadata"),
-    };
-
-    public static RecordTable OfSnapshots(string file, Config plugin) => new(
-        file, plugin.GetString("table-name", "snapshot"), "manifest = 'LS' ORDER BY sequence_nr DESC LIMIT 1");
+    public static RecordTable OfSnapshots(string file) =>
+        new(file, TableNames.OfSnapshots, "manifest = 'LS' ORDER BY sequence_nr DESC LIMIT 1");
 
     /// <summary>The table of a plug-in, or null unless it has the given class and a file.</summary>
     /// <exception cref="ConfigurationException">Its connection string is missing or not valid.</exception>
-    public static RecordTable? Of<TPlugin>(Config? plugin, string id, Func<string, Config, RecordTable> create) =>
+    public static RecordTable? Of<TPlugin>(Config? plugin, string id, Func<string, RecordTable> create) =>
         plugin?.GetString("class", "")?.StartsWith(typeof(TPlugin).FullName!, StringComparison.Ordinal) == true
         && SqliteFile.FullPathOf(plugin, id) is { } file
-            ? create(file, plugin)
+            ? create(file)
             : null;
 
     /// <summary>Opens the table for reading. Returns null if it, or its file, does not exist.</summary>
     /// <exception cref="SqliteException">The file cannot be read.</exception>
+    /// <exception cref="ConfigurationException">The file is ambiguous.</exception>
     public Reader? Open()
     {
         if (!OpenedFile.Exists(File) || RollbackJournal.IsOfNewDatabase(File))
@@ -59,7 +54,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
             if (reader.Open())
                 return reader;
         }
-        catch (SqliteException)
+        catch
         {
             reader.Dispose();
             throw;
@@ -84,11 +79,19 @@ internal sealed record RecordTable(string File, string Name, string Selection)
     /// <summary>An open table.</summary>
     public sealed class Reader(RecordTable table, SqliteConnection connection) : IDisposable
     {
+        private TableNames _names = null!;
+
+        /// <summary>The name of the table.</summary>
+        public string Name => _names.Records;
+
+        private string Quoted => TableNames.Quote(Name);
+
         /// <summary>Opens the connection. Returns whether the table exists.</summary>
         public bool Open()
         {
             connection.Open();
-            return HasTable(table.Name);
+            _names = table.FindNames(connection);
+            return HasTable(Name);
         }
 
         /// <summary>
@@ -99,7 +102,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         public List<string> Ids(string? group)
         {
             using var next = connection.Prepare(
-                $"SELECT MIN(persistence_id) FROM \"{table.Name}\" WHERE persistence_id > @0", 1);
+                $"SELECT MIN(persistence_id) FROM {Quoted} WHERE persistence_id > @0", 1);
             List<string> starts = [StoredNode.Prefix], ids = [];
             foreach (var letter in group is null ? "" : $"{group}-")
             {
@@ -138,12 +141,12 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
         /// <summary>The number of a node's last event that this table has had or covers, or 0.</summary>
         public long HighestNumberOf(string id) => Math.Max(
-            HighestIn(table.Name, id), table.Metadata is { } other && HasTable(other) ? HighestIn(other, id) : 0);
+            HighestIn(Name, id), _names.Numbers is { } other && HasTable(other) ? HighestIn(other, id) : 0);
 
         /// <summary>Whether any node has a record, even if it is only a mark.</summary>
         public bool HasNodes()
         {
-            using var any = connection.Prepare($"SELECT 1 FROM \"{table.Name}\" WHERE persistence_id GLOB @0", 1);
+            using var any = connection.Prepare($"SELECT 1 FROM {Quoted} WHERE persistence_id GLOB @0", 1);
             return any.With($"{StoredNode.Prefix}*").ExecuteScalar() is not null;
         }
 
@@ -151,7 +154,7 @@ internal sealed record RecordTable(string File, string Name, string Selection)
         public long BytesOf(string id)
         {
             using var sum = connection.Prepare(
-                $"SELECT IFNULL(SUM(LENGTH(payload)), 0) FROM \"{table.Name}\" WHERE {IsOfNode}", 1);
+                $"SELECT IFNULL(SUM(LENGTH(payload)), 0) FROM {Quoted} WHERE {IsOfNode}", 1);
             return (long)sum.With(id).ExecuteScalar()!;
         }
 
@@ -165,14 +168,15 @@ internal sealed record RecordTable(string File, string Name, string Selection)
 
         private long HighestIn(string name, string id)
         {
-            using var max = connection.Prepare($"SELECT MAX(sequence_nr) FROM \"{name}\" WHERE persistence_id = @0", 1);
+            using var max = connection.Prepare(
+                $"SELECT MAX(sequence_nr) FROM {TableNames.Quote(name)} WHERE persistence_id = @0", 1);
             return max.With(id).ExecuteScalar() as long? ?? 0;
         }
 
         private IEnumerable<T> Select<T>(string id, string selection)
         {
             using var select = connection.Prepare(
-                $"SELECT manifest, payload FROM \"{table.Name}\" WHERE persistence_id = @0 AND {selection}", 1);
+                $"SELECT manifest, payload FROM {Quoted} WHERE persistence_id = @0 AND {selection}", 1);
             using var rows = select.With(id).ExecuteReader();
             while (rows.Read())
                 yield return (T)RaftCodec.Decode(rows.GetString(0), rows.GetFieldValue<byte[]>(1));

@@ -64,7 +64,7 @@ internal static class ReplicaCopy
 
     private static void Copy(string database, string owner, Config plugin, string copy)
     {
-        using (var target = SqliteFile.Open(plugin, SqliteJournal.Section, "SELECT 1", file: copy))
+        using (var target = SqliteFile.Open(plugin, SqliteJournal.Section, _ => { }, file: copy))
             CopyRows(database, owner, target);
         foreach (var kind in ReplicaEraser.Places)
         {

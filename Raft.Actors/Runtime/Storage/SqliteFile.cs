@@ -121,7 +121,7 @@ internal static class SqliteFile
     /// <summary>Opens the file and creates missing tables.</summary>
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     /// <param name="section">The default path of these settings, for error messages.</param>
-    /// <param name="tables">SQL that creates missing tables.</param>
+    /// <param name="createTables">Creates them, once the file is verified.</param>
     /// <param name="logBytes">The usual size of the write-ahead log.</param>
     /// <param name="file">Another file than that of the settings, or null.</param>
     /// <exception cref="ConfigurationException">
@@ -130,8 +130,10 @@ internal static class SqliteFile
     /// <exception cref="SqliteException">The file is not a database.</exception>
     /// <exception cref="InvalidDataException">The file or its write-ahead log is damaged.</exception>
     public static SqliteConnection Open(
-        Config config, string section, string tables, int logBytes = UsualLogBytes, string? file = null)
+        Config config, string section, Action<SqliteConnection> createTables, int logBytes = UsualLogBytes,
+        string? file = null)
     {
+        RemovedSettings.CheckPlugin(config, section);
         var settings = Read(config, section);
         var pageBytes = PageBytesOf(config, section);
         settings.DataSource = file ?? settings.DataSource;
@@ -150,7 +152,7 @@ internal static class SqliteFile
             connection.LimitLog(logBytes);
             connection.Run($"PRAGMA cache_size = -{CacheKiB}");
             connection.Verify();
-            connection.Run(tables);
+            createTables(connection);
             connection.Rebuild();
             return connection;
         }

@@ -58,7 +58,7 @@ public sealed partial class SqliteSnapshotStore
     {
         if (Copies is not { } copies)
             return;
-        var owners = Texts(Names.In("SELECT DISTINCT persistence_id FROM snapshot")).FindAll(owner => !IsMark(owner));
+        var owners = Texts("SELECT DISTINCT persistence_id FROM {records}").FindAll(owner => !IsMark(owner));
         var isShared = IsShared();
         try
         {
@@ -74,7 +74,7 @@ public sealed partial class SqliteSnapshotStore
 
     private List<string> Texts(string sql)
     {
-        using var command = OpenFile.Prepare(sql, 0);
+        using var command = Prepare(sql, 0);
         using var rows = command.ExecuteReader();
         List<string> texts = [];
         while (rows.Read())
@@ -144,7 +144,7 @@ public sealed partial class SqliteSnapshotStore
         var next = file + DurableFile.Unfinished;
         SqliteFile.Delete(next);
         DurableFile.Create(next);
-        using (var created = SqliteFile.Open(_config, Section, Names.In(Create), LogBytes, next))
+        using (var created = SqliteFile.Open(_config, Section, one => one.Run(_names.In(Create)), LogBytes, next))
         {
             created.Run("BEGIN");
             rows.ForEach(row => Insert(created, row));
@@ -162,7 +162,8 @@ public sealed partial class SqliteSnapshotStore
         try
         {
             using var damaged = SqliteFile.OpenDamaged(file);
-            using var command = damaged.Prepare(Names.In($"{Select} NOT INDEXED"), 0);
+            _names = TableNames.OfSnapshots(damaged);       // the new file gets the same name
+            using var command = damaged.Prepare(_names.In($"{Select} NOT INDEXED"), 0);
             using var rows = command.ExecuteReader();
             while (rows.Read())
             {

@@ -21,7 +21,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private const int LogBytes = 400 << 10;
 
     private const string Create = """
-        CREATE TABLE IF NOT EXISTS snapshot (
+        CREATE TABLE IF NOT EXISTS {records} (
             persistence_id VARCHAR(255) NOT NULL,
             sequence_nr INTEGER(8) NOT NULL,
             created_at INTEGER(8) NOT NULL,
@@ -33,13 +33,13 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         """;
 
     private const string Select =
-        "SELECT persistence_id, sequence_nr, created_at, manifest, payload, serializer_id FROM snapshot";
+        "SELECT persistence_id, sequence_nr, created_at, manifest, payload, serializer_id FROM {records}";
 
     private readonly Config _config;
     private readonly SharedMarks _marks = SharedMarks.Of(Context.Self);
     private SqliteConnection? _file;
     private OpenedFile? _opened;
-    private TableNames? _names;
+    private TableNames _names = TableNames.Snapshots;
 
     /// <summary>Creates the store. The first request opens the file.</summary>
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
@@ -52,14 +52,13 @@ public sealed partial class SqliteSnapshotStore : ActorBase
             _opened?.Verify();
             if (_file is not null)
                 return _file;
-            _file = SqliteFile.Open(_config, Section, Names.In(Create), LogBytes);
+            _file = SqliteFile.Open(
+                _config, Section, file => file.Run((_names = TableNames.OfSnapshots(file)).In(Create)), LogBytes);
             _opened = SqliteFile.FullPathOf(_config, Section) is { } path ? new(path) : null;
             Review();
             return _file;
         }
     }
-
-    private TableNames Names => _names ??= new TableNames(_config, Section, ("table-name", "snapshot"));
 
     /// <summary>The database of this plug-in, or null if the settings are for another one or have no file.</summary>
     /// <param name="config">The settings of a snapshot plug-in.</param>
@@ -102,7 +101,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         };
         if (answer is null)
             return PluginHealth.Answer(
-                message, Sender, Self, () => OpenFile.Run(Names.In("SELECT 1 FROM snapshot LIMIT 1")));
+                message, Sender, Self, () => OpenFile.Run(_names.In("SELECT 1 FROM {records} LIMIT 1")));
         Sender.Tell(answer, Self);
         return true;
     }
@@ -206,9 +205,9 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private void Insert(SqliteConnection file, params IEnumerable<SnapshotRow> rows)
     {
         using var command = file.Prepare(
-            Names.In(
+            _names.In(
                 """
-                INSERT OR REPLACE INTO snapshot
+                INSERT OR REPLACE INTO {records}
                     (persistence_id, sequence_nr, created_at, manifest, payload, serializer_id)
                 VALUES (@0, @1, @2, @3, @4, @5)
                 """),
@@ -235,7 +234,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     private DeleteOthers Delete(DeleteOthers request)
     {
         using var command = Prepare(
-            "SELECT DISTINCT persistence_id FROM snapshot WHERE persistence_id > @0 AND persistence_id < @1", 2);
+            "SELECT DISTINCT persistence_id FROM {records} WHERE persistence_id > @0 AND persistence_id < @1", 2);
         var others = new List<string>();
         using (var rows = command.With(request.Prefix, request.Prefix + "~").ExecuteReader())
         {
@@ -252,11 +251,11 @@ public sealed partial class SqliteSnapshotStore : ActorBase
     {
         using var command = Prepare(
             """
-            DELETE FROM snapshot
+            DELETE FROM {records}
             WHERE persistence_id = @0 AND sequence_nr BETWEEN @1 AND @2 AND created_at <= @3
             """,
             4);
-        using var highest = Prepare("SELECT MAX(sequence_nr) FROM snapshot WHERE persistence_id = @0", 1);
+        using var highest = Prepare("SELECT MAX(sequence_nr) FROM {records} WHERE persistence_id = @0", 1);
         var latest = highest.With(persistenceId).ExecuteScalar();
         command.With(persistenceId, from, to, notAfter.Ticks).ExecuteNonQuery();
         if (!Equals(latest, highest.ExecuteScalar()))
@@ -267,7 +266,7 @@ public sealed partial class SqliteSnapshotStore : ActorBase
         }
     }
 
-    private SqliteCommand Prepare(string sql, int parameters) => OpenFile.Prepare(Names.In(sql), parameters);
+    private SqliteCommand Prepare(string sql, int parameters) => OpenFile.Prepare(_names.In(sql), parameters);
 
     private void Close()
     {

@@ -35,8 +35,8 @@ internal sealed class StoredNodes
     /// <summary>A folder with the usual files.</summary>
     public static StoredNodes In(string folder) => new(
     [
-        RecordTable.OfSnapshots(Path.GetFullPath(Path.Combine(folder, "snapshots.db")), Config.Empty),
-        RecordTable.OfEvents(Path.GetFullPath(Path.Combine(folder, "journal.db")), Config.Empty),
+        RecordTable.OfSnapshots(Path.GetFullPath(Path.Combine(folder, "snapshots.db"))),
+        RecordTable.OfEvents(Path.GetFullPath(Path.Combine(folder, "journal.db"))),
     ]);
 
     /// <summary>
@@ -53,7 +53,7 @@ internal sealed class StoredNodes
         ];
         return tables.OfType<RecordTable>().ToList() is [_, ..] ours ? new StoredNodes(ours) : null;
 
-        RecordTable? Table<TPlugin>(string id, Func<string, Config, RecordTable> create) =>
+        RecordTable? Table<TPlugin>(string id, Func<string, RecordTable> create) =>
             RecordTable.Of<TPlugin>(all.Section(id), id, create);
     }
 
@@ -136,6 +136,10 @@ internal sealed class StoredNodes
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
             return [new StoredNode(e is SqliteException ? e.Message : "no access", null, StoredKind.Unreadable)];
+        }
+        catch (ConfigurationException)
+        {
+            return [new StoredNode("several of its tables have data of nodes", null, StoredKind.Unreadable)];
         }
         finally
         {

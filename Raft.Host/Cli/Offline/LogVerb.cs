@@ -219,7 +219,7 @@ internal sealed class LogVerb : ClientVerb
     /// <exception cref="UsageException">The disk has kept it from being read.</exception>
     public static string? Damage(JournalReport report) => report switch
     {
-        { Damage: null } or { HasForeignEvents: true } => report.Damage,
+        { Damage: null } or { HasForeignEvents: true } or { IsRefusal: true } => report.Damage,
         { IsFaultOfDisk: true } => throw new UsageException("the data may be sound, but its disk is full or fails: "
             + $"{report.Damage} Free some space, or copy the data folder to another disk"),
         _ => $"the data is damaged: {report.Damage} (the last readable event is {report.LastSequenceNr}). "

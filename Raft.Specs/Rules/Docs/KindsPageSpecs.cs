@@ -24,8 +24,6 @@ public sealed class KindsPageSpecs
         (string Subject, Func<MachineAbilities, string> Of)[] rows =
         [
             ("**Durability:** the log holds", can => can.WritesResults ? "changed rows" : "commands"),
-            ("a node that has [lost entries](repairs.md#lost-entries) obeys `raft.vote-by-mark`",
-                can => YesIf(can.MayVoteByMark)),
             ("**Divergence:** the nodes compare",
                 can => can is { Hashed: null, Immutable: null } ? "replies" : "state and replies"),
             ("by default, [an outvoted node](repairs.md#nodes-that-differ)",

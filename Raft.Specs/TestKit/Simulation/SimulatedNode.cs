@@ -109,7 +109,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
         var incarnation = Disk.Written == 0 ? cluster.Random.NextInt64(1, long.MaxValue) : 0;
         var settings = cluster.SettingsOf(id) with { InitialConfiguration = first };
         if (IsOld)
-            settings = settings with { CompareInterval = TimeSpan.Zero, LibraryLevel = 0, VotesByMark = true };
+            settings = settings with { CompareInterval = TimeSpan.Zero, LibraryLevel = 0 };
         var driver = new NodeDriver(
             settings, this, onFiles?.Start(this, Machine) ?? Machine, Disk, new Random(cluster.Random.Next()),
             Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);

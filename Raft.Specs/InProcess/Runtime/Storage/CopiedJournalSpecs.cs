@@ -282,7 +282,7 @@ public sealed class CopiedJournalSpecs : JournalPlaceSpecs
     private void AssertSetAside()
     {
         var copy = Path.Combine(Assert.Single(Directory.GetDirectories(PathOf("disk/set-aside"))), "former.db");
-        using var events = RecordTable.OfEvents(copy, Akka.Configuration.Config.Empty).Open();
+        using var events = RecordTable.OfEvents(copy).Open();
         Assert.True(events!.HighestNumberOf("raft-old-h0") > 30);
     }
 

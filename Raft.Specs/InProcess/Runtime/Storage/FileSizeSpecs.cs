@@ -90,7 +90,7 @@ public sealed class FileSizeSpecs : IDisposable
     private SqliteConnection Open(string more = "") => SqliteFile.Open(
         Akka.Configuration.ConfigurationFactory.ParseString(
             $"connection-string = \"{SqliteFile.ConnectionTo(Place.WithSlashes())}\"\n{more}"),
-        "raft.journal", "CREATE TABLE IF NOT EXISTS t (x)");
+        "raft.journal", file => file.Run("CREATE TABLE IF NOT EXISTS t (x)"));
 
     private static void Fill(SqliteConnection file, int megabytes)
     {

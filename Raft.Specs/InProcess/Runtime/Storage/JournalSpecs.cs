@@ -35,30 +35,6 @@ public sealed class JournalSpecs : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_tables_can_have_other_names()
-    {
-        const string names = """
-            journal { table-name = events, metadata-table-name = event_journal_numbers }
-            snapshots.table-name = my_snapshots
-            """;
-        for (var life = 0; life < 2; life++)
-        {
-            _node.Start(names);
-            await _node.Set($"x{life}", "1");
-            await _node.Snapshot();
-            await _node.Stop();
-        }
-
-        _node.Start(names);
-        Assert.Equal("1", await _node.Get("x0"));
-        await _node.Stop();
-        Assert.NotEmpty(_node.Rows("SELECT * FROM events"));
-        Assert.NotEmpty(_node.Rows("SELECT * FROM my_snapshots", _node.Snapshots));
-        _node.Start("journal.table-name = \"x; y\"");
-        Assert.Contains("raft.journal.table-name: x; y is not a name", await _node.ReasonOfEnd());
-    }
-
-    [Fact]
     public async Task A_restart_recovers_term_log_and_content()
     {
         _node.Start();

@@ -196,7 +196,7 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
         using var file = SqliteFile.Open(
             Akka.Configuration.ConfigurationFactory.ParseString(
                 $"connection-string = \"Data Source={Place.WithSlashes()}\""),
-            "raft.journal", "CREATE TABLE t (x)");
+            "raft.journal", one => one.Run("CREATE TABLE t (x)"));
 
         Assert.Equal("wal", new SqliteCommand("PRAGMA journal_mode", file).ExecuteScalar());
         Assert.Equal(2L, new SqliteCommand("PRAGMA synchronous", file).ExecuteScalar());        // FULL

@@ -61,13 +61,11 @@ public sealed class JournalLossSpecs
         Assert.False(node.Replica.LacksEntries);
     }
 
-    /// <summary>On a copy without that vote, the node could vote for another candidate in the same term.</summary>
-    [Theory]
-    [InlineData(0, true)]
-    [InlineData(1, false)]
-    public void A_vote_outdates_the_other_copies_and_a_refused_one_does_not(int candidateLacks, bool isGranted)
+    /// <summary>After another loss, the node could otherwise vote for a second candidate in the same term.</summary>
+    [Fact]
+    public void The_mark_gets_each_new_term_and_keeps_the_end_of_the_lost_entries()
     {
-        var cluster = new SimulatedCluster(3) { Adjusts = settings => settings with { VotesByMark = true } };
+        var cluster = new SimulatedCluster(3);
         var candidate = cluster.Elect();
         var node = cluster.All.First(one => one != candidate);
         cluster.Ask(candidate, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
@@ -77,20 +75,15 @@ public sealed class JournalLossSpecs
         foreach (var one in cluster.All)
             one.Crash();
         node.Disk.LoseLast(1);
-        List<long> termsWhenOutdated = [];
-        node.JournalPlace = new JournalPlace(OutdateCopies: () => termsWhenOutdated.Add(node.Disk.Term));
         cluster.Restart(node);
         cluster.Run(TimeSpan.FromSeconds(5));
 
         node.Tell(new Received(
-            candidate.Id, new RequestVote(term + 1, lastIndex - candidateLacks, lastTerm),
-            ledger.Bootstrap!.Incarnation));
+            candidate.Id, new RequestVote(term + 1, lastIndex, lastTerm), ledger.Bootstrap!.Incarnation));
         cluster.Run(TimeSpan.FromSeconds(1));
 
-        Assert.Equal((term + 1, isGranted), (node.Disk.Term, node.Disk.Vote == candidate.Id));
-        Assert.Equal(isGranted ? [term] : [], termsWhenOutdated);
-        Assert.Equal((term + 1, node.Disk.Vote), (node.Disk.Mark!.Term, node.Disk.Mark.VotedFor));
-        Assert.Equal(lastIndex, node.Disk.Mark.LastLogIndex);
+        Assert.Equal((term + 1, null), (node.Disk.Term, node.Disk.Vote));
+        Assert.Equal((term + 1, lastIndex), (node.Disk.Mark!.Term, node.Disk.Mark.LastLogIndex));
     }
 
     /// <summary>A repair writes many entries in few events, so the original can be longer than its clone.</summary>

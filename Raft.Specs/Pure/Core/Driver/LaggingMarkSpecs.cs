@@ -16,14 +16,13 @@ public sealed class LaggingMarkSpecs
     private static readonly JournalPlace Outside = new(Consent: "Mount the disk");
 
     [Theory]
-    [InlineData(false, false, false)]
-    [InlineData(true, false, false)]
-    [InlineData(true, true, false)]
-    [InlineData(true, true, true)]
-    public void The_damaged_node_waits_for_the_voter_that_has_the_entry(bool isOutside, bool acceptsLoss, bool byMark)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void The_damaged_node_waits_for_the_voter_that_has_the_entry(bool isOutside, bool acceptsLoss)
     {
         var (cluster, leader, damaged, behind) = Crash(isOutside);
-        cluster.Adjusts = settings => settings with { AcceptsLostEntries = acceptsLoss, VotesByMark = byMark };
+        cluster.Adjusts = settings => settings with { AcceptsLostEntries = acceptsLoss };
         var (term, last) = leader.Disk.ReadLedger().Log.End;
 
         cluster.Restart(behind);
@@ -64,7 +63,6 @@ public sealed class LaggingMarkSpecs
     public void Without_a_bound_it_gives_up_no_entry_that_a_silent_voter_may_have_or_that_one_reports()
     {
         var (cluster, leader, damaged, behind) = Crash();
-        cluster.Adjusts = settings => settings with { VotesByMark = true };
         cluster.Restart(damaged);
         cluster.Run(Long);
         var (term, disk) = (damaged.Disk.Term, damaged.Replica.Ledger.Bootstrap!.Incarnation);
@@ -170,20 +168,6 @@ public sealed class LaggingMarkSpecs
 
         Assert.True(damaged.Replica.Lost.ReliesOnMark);
         Assert.Equal("elsewhere:1", damaged.Reachable!.Members[leader.Id].Address);
-    }
-
-    /// <summary>Version 0.7.0 stays available here, at the price of the last entry.</summary>
-    [Fact]
-    public void With_the_setting_a_node_without_tables_and_with_its_journal_in_the_folder_votes_by_its_mark()
-    {
-        var (cluster, _, damaged, behind) = Crash();
-        cluster.Adjusts = settings => settings with { VotesByMark = true };
-        cluster.Restart(damaged);
-        cluster.Run(Long);
-
-        damaged.Tell(From(behind, VoteRequestOf(behind, damaged.Disk.Term + 1)));
-
-        Assert.True(cluster.RunUntil(() => damaged.Disk.Vote == behind.Id, Long));
     }
 
     private static SimulatedCluster ClusterWithJournalsOutside()

@@ -39,19 +39,17 @@ public sealed class RecoveryPlanSpecs
     }
 
     [Theory]
-    [InlineData(false, false, "the journal has lost its last entries")]     // the mark of 0.7.0
-    [InlineData(true, true, "the journal has lost its last entries")]       // tables ignore the setting
-    [InlineData(true, false, "keeps its majority")]
-    public void A_replica_that_withholds_its_vote_after_a_loss_is_no_part_of_a_majority(
-        bool votesByMark, bool hasMembers, string finding)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_that_withholds_its_vote_after_a_loss_is_no_part_of_a_majority(bool hasMembers)
     {
         var mark = new HighWaterMark(Disk, 0, 1, 7, null, 7, LastLogIndex: 5)
         {
             LastMembers = hasMembers ? ClusterConfiguration.Of(Members) : null,
         };
-        var plan = OfSet with { Node = OfSet.Node with { VotesByMark = votesByMark }, Lost = [Members[1].Node] };
+        var plan = OfSet with { Lost = [Members[1].Node] };
 
-        Assert.StartsWith(finding, Judge(plan, Data(Members), mark).Finding.Text);
+        Assert.StartsWith("the journal has lost its last entries", Judge(plan, Data(Members), mark).Finding.Text);
     }
 
     [Theory]
