@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -204,21 +205,11 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
         return sign;
     }
 
-    private sealed class Pieces(IEnumerator<ReadOnlyMemory<byte>> all) : Stream
+    private sealed class Pieces(IEnumerator<ReadOnlyMemory<byte>> all) : SimpleStream
     {
         private ReadOnlyMemory<byte> _piece;
 
         public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position { get => Length; set => throw new NotSupportedException(); }
-
-        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
         public override int Read(Span<byte> buffer)
         {
@@ -229,13 +220,5 @@ internal sealed class JsonStream(Stream source, long length, JsonSerializerOptio
             _piece = _piece[count..];
             return count;
         }
-
-        public override void Flush() => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
     }
 }

@@ -5,7 +5,6 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.RegularExpressions;
 
 namespace Raft.Actors.Machines;
 
@@ -56,7 +55,7 @@ internal sealed class JsonValues : JsonConverterFactory
             }
             catch (InvalidOperationException) when (reader.TokenType == JsonTokenType.String)
             {
-                return Regex.Unescape(Encoding.UTF8.GetString(reader.ValueSpan));
+                return JsonText.Unescape(reader.ValueSpan);
             }
         }
 

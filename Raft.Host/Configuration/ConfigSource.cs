@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 
 namespace Raft.Host.Configuration;
 

@@ -16,9 +16,6 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout)
 {
-    // Some programs write it before UTF-8 (RFC 8259 §8.1 allows readers to ignore it).
-    private static readonly byte[] ByteOrderMark = [0xEF, 0xBB, 0xBF];
-
     // A list of a hundred members has a tenth of it.
     private const int MaxJsonBytes = 64 * 1024;
 
@@ -119,7 +116,7 @@ internal class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout)
 
     /// <summary>Reads a body that is JSON of one type.</summary>
     public Task<T?> Json<T>(HttpContext context, JsonTypeInfo<T> type, int maxBytes = MaxJsonBytes)
-        where T : class => Parse(context, bytes => JsonSerializer.Deserialize(bytes.Span, type), maxBytes);
+        where T : class => Parse(context, bytes => JsonSerializer.Deserialize(bytes, type), maxBytes);
 
     /// <summary>Reads a short body that is JSON of more than one type. A document needs many times its size.</summary>
     public Task<T?> Json<T>(HttpContext context, Func<JsonElement, T?> read)
@@ -143,14 +140,15 @@ internal class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout)
         return null;
     }
 
-    private async Task<T?> Parse<T>(HttpContext context, Func<ReadOnlyMemory<byte>, T?> read, int maxBytes)
+    private async Task<T?> Parse<T>(HttpContext context, Func<Stream, T?> read, int maxBytes)
         where T : class
     {
         if (await ReadJson(context, maxBytes) is not { } bytes)
             return null;
         try
         {
-            if (read(bytes.AsMemory(bytes.AsSpan().StartsWith(ByteOrderMark) ? 3 : 0)) is { } body)
+            // From a stream, System.Text.Json skips the byte order mark that some programs write.
+            if (read(new MemoryStream(bytes)) is { } body)
                 return body;
             await Problems.BadRequest(context, "The body is null.");
         }

@@ -1,13 +1,13 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Client;
 
 /// <summary>A part of a file, for reading. It shares the position of the file.</summary>
-internal sealed class FileSection(Stream file, long start, long length, bool ownsFile = true) : Stream
+internal sealed class FileSection(Stream file, long start, long length, bool ownsFile = true) : SimpleStream
 {
     public override bool CanRead => true;
 
     public override bool CanSeek => true;
-
-    public override bool CanWrite => false;
 
     public override long Length => length;
 
@@ -16,8 +16,6 @@ internal sealed class FileSection(Stream file, long start, long length, bool own
         get => file.Position - start;
         set => file.Position = start + value;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     public override int Read(Span<byte> buffer) =>
         file.Read(buffer[..(int)Math.Clamp(length - Position, 0, buffer.Length)]);
@@ -28,14 +26,6 @@ internal sealed class FileSection(Stream file, long start, long length, bool own
         SeekOrigin.Current => Position + offset,
         _ => Length + offset,
     };
-
-    public override void Flush()
-    {
-    }
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

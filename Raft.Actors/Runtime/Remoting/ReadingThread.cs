@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Remoting;
 
@@ -6,7 +7,7 @@ namespace Raft.Actors.Remoting;
 /// The bytes of a connection, for a reader that can move to a thread of its own. .NET completes an asynchronous read on
 /// the thread pool, so a node would hear nothing while its application blocks the pool.
 /// </summary>
-internal sealed class ReadingThread(Stream connection) : Stream
+internal sealed class ReadingThread(Stream connection) : SimpleStream
 {
     /// <summary>Further connections of the process use the pool.</summary>
     private static readonly SemaphoreSlim Free = new(64);
@@ -16,29 +17,13 @@ internal sealed class ReadingThread(Stream connection) : Stream
 
     public override bool CanRead => true;
 
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => Seek(value, SeekOrigin.Begin); }
-
     /// <summary>Await this to continue on the new thread.</summary>
     public Move Enter() => new(IsCompleted: !(IsOwn = Free.Wait(0)));
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         IsOwn ? new(connection.Read(buffer.Span)) : connection.ReadAsync(buffer, cancellationToken);
 
-    public override int Read(byte[] buffer, int offset, int count) => connection.Read(buffer, offset, count);
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
+    public override int Read(Span<byte> buffer) => connection.Read(buffer);
 
     /// <summary>The move of an async method to its thread.</summary>
     internal readonly record struct Move(bool IsCompleted) : INotifyCompletion

@@ -1,16 +1,16 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Storage;
 
 /// <summary>
 /// Writes a large file with an fsync every few megabytes. The journal's fsync waits for any other on the same disk, so
 /// a single one at the end would stop all commits until the whole file is written. It does not own the file.
 /// </summary>
-internal sealed class SyncedInSteps(FileStream file) : Stream
+internal sealed class SyncedInSteps(FileStream file) : SimpleStream
 {
     private const int StepBytes = 2 << 20;
 
     private long _unsynced;
-
-    public override bool CanRead => false;
 
     public override bool CanSeek => true;
 
@@ -19,8 +19,6 @@ internal sealed class SyncedInSteps(FileStream file) : Stream
     public override long Length => file.Length;
 
     public override long Position { get => file.Position; set => file.Position = value; }
-
-    public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
@@ -36,6 +34,4 @@ internal sealed class SyncedInSteps(FileStream file) : Stream
     public override long Seek(long offset, SeekOrigin origin) => file.Seek(offset, origin);
 
     public override void SetLength(long value) => file.SetLength(value);
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

@@ -63,18 +63,25 @@ internal static class StoredJson
         return place.Stored.Find(name) is { } part && IsDefault(value.GetProperty(name), place, part);
     }
 
-    /// <summary>Compares values. Unless it is exact, 1.0 equals 1.00.</summary>
+    /// <summary>
+    /// Compares stored values. Unless it is exact, 1.0 equals 1.00. <c>Equals</c> cannot do this: it ignores a time's
+    /// offset and a decimal's scale, and users override it.
+    /// </summary>
     public static bool AreEqual(JsonElement one, JsonElement other, bool isExact = false) =>
         one.ValueKind == other.ValueKind && (BytesOf(one).SequenceEqual(BytesOf(other)) || one.ValueKind switch
         {
             JsonValueKind.Number => !isExact && JsonElement.DeepEquals(one, other),
-            JsonValueKind.String => KeyBytes.Read<string>(one) == KeyBytes.Read<string>(other),
+            JsonValueKind.String => JsonText.Of(one) == JsonText.Of(other),
             JsonValueKind.Array => one.GetArrayLength() == other.GetArrayLength()
                 && one.EnumerateArray().Zip(other.EnumerateArray())
                     .All(two => AreEqual(two.First, two.Second, isExact)),
             _ => one.GetPropertyCount() == other.GetPropertyCount() && one.EnumerateObject()
                 .All(part => other.TryGetProperty(part.Name, out var same) && AreEqual(part.Value, same, isExact)),
         });
+
+    /// <summary>The same for values that may be missing.</summary>
+    public static bool AreEqual(JsonElement? one, JsonElement? other, bool isExact = false) =>
+        one is null || other is null ? one is null && other is null : AreEqual(one.Value, other.Value, isExact);
 
     private static void Complete(Utf8JsonWriter to, JsonElement value, Place place, long revision)
     {

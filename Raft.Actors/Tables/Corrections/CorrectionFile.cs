@@ -51,7 +51,8 @@ internal sealed class CorrectionFile
     /// <exception cref="FormatException">The file is damaged. The message names the line.</exception>
     public static CorrectionFile Read(Stream file, Stream copy, CorrectedShards? shards, Action<int>? progress = null)
     {
-        var (reader, all, rows) = (new CorrectionReader(file), new CorrectionFile(copy), 0);
+        var (all, rows) = (new CorrectionFile(copy), 0);
+        using var reader = new CorrectionReader(file);
         using var to = new BinaryWriter(copy, System.Text.Encoding.UTF8, leaveOpen: true);
         try
         {

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 
 namespace Raft.Actors.Machines;
@@ -38,10 +37,7 @@ internal static class CorrectionJson
             && items.GetArrayLength() == others.GetArrayLength())
             return items.EnumerateArray().Zip(others.EnumerateArray())
                 .SelectMany((two, at) => Differences(two.First, two.Second, isExact, $"{path}[{at}]"));
-        return new CompactWriter().Value(one, isExact).Written.Span
-            .SequenceEqual(new CompactWriter().Value(other, isExact).Written.Span)
-            ? []
-            : [(path, one?.GetRawText(), other?.GetRawText())];
+        return StoredJson.AreEqual(one, other, isExact) ? [] : [(path, one?.GetRawText(), other?.GetRawText())];
     }
 
     /// <summary>What a line does to a row, with each changed value in full.</summary>
@@ -72,7 +68,7 @@ internal static class CorrectionJson
                     to.Value(item, isExact);
                 return to;
             case { ValueKind: JsonValueKind.String } text:
-                return to.Characters(Unescaped(text.GetRawText())).Byte(0);
+                return to.Characters(JsonText.Of(text)).Byte(0);
             case { ValueKind: JsonValueKind.Number } number:
                 var digits = number.GetRawText();
                 var isFraction = digits.Contains('.', StringComparison.Ordinal) && !digits.ContainsAny('e', 'E');
@@ -80,26 +76,5 @@ internal static class CorrectionJson
             default:
                 return to;
         }
-    }
-
-    /// <summary>Unlike <see cref="JsonElement.GetString"/>, this keeps half of a surrogate pair.</summary>
-    private static string Unescaped(string quoted)
-    {
-        var text = new StringBuilder(quoted.Length);
-        for (var at = 1; at < quoted.Length - 1; at++)
-        {
-            text.Append(quoted[at] != '\\' ? quoted[at] : quoted[++at] switch
-            {
-                'u' => (char)Convert.ToUInt16(quoted.Substring((at += 4) - 3, 4), 16),
-                'b' => '\b',
-                'f' => '\f',
-                'n' => '\n',
-                'r' => '\r',
-                't' => '\t',
-                var same => same,
-            });
-        }
-
-        return text.ToString();
     }
 }

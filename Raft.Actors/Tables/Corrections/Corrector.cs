@@ -43,10 +43,6 @@ internal sealed class Corrector(
         return reply;
     }
 
-    private static bool AreEqual(JsonElement? one, JsonElement? other, bool isExact = false) =>
-        one is null || other is null ? one is null && other is null
-        : StoredJson.AreEqual(one.Value, other.Value, isExact);
-
     private static string Describe(FoundRow conflict)
     {
         var (row, now) = (conflict.Row, conflict.Json);
@@ -109,8 +105,8 @@ internal sealed class Corrector(
         foreach (var row in _request.Assumed?.Rows ?? [])
             Assume(row);
         var found = rows.ConvertAll(Find);
-        var conflict = found.Find(one => !AreEqual(one.Json, one.Row.Before));
-        var changed = found.FindAll(one => !AreEqual(one.Row.Before, one.Row.After, isExact: true));
+        var conflict = found.Find(one => !StoredJson.AreEqual(one.Json, one.Row.Before));
+        var changed = found.FindAll(one => !StoredJson.AreEqual(one.Row.Before, one.Row.After, isExact: true));
         var receipt = Receipts.OfCorrection(
             tables, CorrectionJson.IdOf(_request.Lines[0], order.Shard), _request.Lineage, clockMs, ReceiptMs);
         if (receipt.Exists())
@@ -119,7 +115,8 @@ internal sealed class Corrector(
 
         // A row that is missing may also have another key or shard, so it proves no deletion.
         if (conflict is not null)
-            return found.All(one => AreEqual(one.Json, one.Row.After)) && found.Any(one => one.Old is not null)
+            return found.All(one => StoredJson.AreEqual(one.Json, one.Row.After))
+                && found.Any(one => one.Old is not null)
                 ? new(CorrectionOutcome.NotNeeded)
                 : new(CorrectionOutcome.Conflict, Describe(conflict));
 

@@ -130,7 +130,7 @@ internal sealed class RowConverter
             var old = Former.RowIn(tables, stored);
             var row = Convert(old);
             var seen = TryCall(_back, row);
-            return old.Equals(seen) ? ([], null) : (
+            return seen is not null && AreSame(old, seen, Former) ? ([], null) : (
                 seen is null ? [] : Differences(JsonOf(old, Former), JsonOf(seen, Former)),
                 TryBack(old, row, JsonOf(row, _table)).Problem);
         }
@@ -139,11 +139,11 @@ internal sealed class RowConverter
             return ([], null);
         }
 
-        static List<string> Differences(JsonElement old, JsonElement seen) => StoredJson.AreEqual(old, seen) ? []
-            : old.ValueKind != JsonValueKind.Object || seen.ValueKind != JsonValueKind.Object ? ["the value"]
+        static List<string> Differences(JsonElement old, JsonElement seen) =>
+            old.ValueKind != JsonValueKind.Object || seen.ValueKind != JsonValueKind.Object ? ["the value"]
             : [
-                .. old.EnumerateObject().Where(part =>
-                        !seen.TryGetProperty(part.Name, out var same) || !StoredJson.AreEqual(part.Value, same))
+                .. old.EnumerateObject().Where(part => !seen.TryGetProperty(part.Name, out var same)
+                        || !StoredJson.AreEqual(part.Value, same, isExact: true))
                     .Select(part => part.Name),
             ];
     }
@@ -175,7 +175,7 @@ internal sealed class RowConverter
         {
             for (var at = 0; at < before.Length; at++)
             {
-                if (!AreEqual(before[at], old, after[at], row))
+                if (!SortAlike(index.Columns[at], before[at].Field.GetValue(old), after[at].Field.GetValue(row)))
                     return $"its migration changes {index.Columns[at]}, so a search would use the old value. Remove "
                         + $"that [RaftIndex] from {Former.RowType.Name}, so that searches wait for the switch";
             }
@@ -184,8 +184,10 @@ internal sealed class RowConverter
         return null;
     }
 
-    private bool IsRepeatable(object old, object row) => Convert(old) is var again
-        && (again.Equals(row) || StoredJson.AreEqual(JsonOf(row, _table), JsonOf(again, _table)));
+    private bool IsRepeatable(object old, object row) => AreSame(row, Convert(old), _table);
+
+    private bool AreSame(object one, object other, TableAccess table) =>
+        StoredJson.AreEqual(JsonOf(one, table), JsonOf(other, table), isExact: true);
 
     /// <summary>
     /// Keeps what the migration discards, as long as the command has not changed it. An earlier release needs it after
@@ -195,7 +197,7 @@ internal sealed class RowConverter
     private (object Old, bool IsWhole) WithUnconverted(object next, object? before, JsonElement wanted)
     {
         var seen = Seen(before);
-        if (before is null || before.Equals(seen))
+        if (before is null || (seen is not null && AreSame(before, seen, Former)))
             return (next, true);
         var (stored, plain, isReadable) = (JsonOf(before, Former), JsonOf(next, Former), seen is not null);
         if (!isReadable)
@@ -252,13 +254,8 @@ internal sealed class RowConverter
     private JsonElement JsonOf(object row, TableAccess table) =>
         StoredJson.Parse(Format.WriteValue(row, table.RowType, refusesNull: false));
 
-    private bool AreEqual(StoredMember before, object old, StoredMember after, object row)
-    {
-        var (one, other) = (before.Field.GetValue(old), after.Field.GetValue(row));
-        return one is null || other is null || one.GetType() == other.GetType()
-            ? Equals(one, other)
-            : StoredJson.AreEqual(
-                StoredJson.Parse(Format.WriteValue(one, one.GetType())),
-                StoredJson.Parse(Format.WriteValue(other, other.GetType())));
-    }
+    /// <summary>Whether an index has the same bytes for the values of a property in both forms.</summary>
+    private bool SortAlike(string column, object? old, object? next) =>
+        Former.BytesOf(old, TableCatalog.ColumnOf(Former.Shape, column)!)
+            .SequenceEqual(_table.BytesOf(next, TableCatalog.ColumnOf(_table.Shape, column)!));
 }

@@ -60,7 +60,7 @@ internal static class UnconvertedValues
             if (old.ValueKind != JsonValueKind.Object || next.ValueKind != JsonValueKind.Object
                 || !NamesOf(old).SequenceEqual(NamesOf(next)))
             {
-                if (!StoredJson.AreEqual(old, next))
+                if (!StoredJson.AreEqual(old, next, isExact: true))
                     differing[path] = old;
                 StoredJson.Copy(to, kept.Contains(path) ? old : next);
                 return;
@@ -84,10 +84,10 @@ internal static class UnconvertedValues
 
     private static bool Merge(Utf8JsonWriter to, JsonElement stored, JsonElement seen, JsonElement next)
     {
-        if (StoredJson.AreEqual(seen, next))
+        if (StoredJson.AreEqual(seen, next, isExact: true))
             StoredJson.Copy(to, stored);
         else if (stored.ValueKind != next.ValueKind || seen.ValueKind != next.ValueKind
-            || StoredJson.AreEqual(stored, seen))
+            || StoredJson.AreEqual(stored, seen, isExact: true))
             StoredJson.Copy(to, next);
         else if (next.ValueKind == JsonValueKind.Array)
             return MergeItems(to, [.. stored.EnumerateArray()], [.. seen.EnumerateArray()], next);
@@ -129,6 +129,8 @@ internal static class UnconvertedValues
         }
 
         to.WriteEndArray();
+
+        // A command is not refused for the trailing zeros of a number in an item that it changes.
         return !stored.Any(IsOrHasRecord) || (stored.Length == seen.Length && !(hasNew && unused.Any(same =>
             same.Value.Any(left => !StoredJson.AreEqual(left, JsonElement.Parse(same.Key))))));
     }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -29,21 +30,11 @@ internal sealed class VersionedImage(int version, IMachineImage state) : IMachin
     }
 
     /// <summary>A stream with the byte that was read from it, because not every image can seek.</summary>
-    private sealed class Rewound(byte first, Stream rest) : Stream
+    private sealed class Rewound(byte first, Stream rest) : SimpleStream
     {
         private bool _hasBegun;
 
         public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position { get => Length; set => throw new NotSupportedException(); }
-
-        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
         public override int Read(Span<byte> buffer)
         {
@@ -52,21 +43,5 @@ internal sealed class VersionedImage(int version, IMachineImage state) : IMachin
             (buffer[0], _hasBegun) = (first, true);
             return 1;
         }
-
-        public override int ReadByte()
-        {
-            Span<byte> one = stackalloc byte[1];
-            return Read(one) == 0 ? -1 : one[0];
-        }
-
-        public override void Flush()
-        {
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
     }
 }

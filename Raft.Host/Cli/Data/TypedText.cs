@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Raft.Actors.Protocol;
 using Raft.Host.Configuration;
 
 namespace Raft.Host.Cli;

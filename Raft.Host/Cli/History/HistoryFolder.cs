@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Actors.Security;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
@@ -148,7 +149,7 @@ internal sealed class HistoryFolder
         return tables.Save(Watched(OwnFile.Nameless(Path.GetTempPath())), point.UtcMs);
     }
 
-    private WatchedFile Watched(Stream file) => new(file, bytes =>
+    private WatchedStream Watched(Stream file) => new(file, ownsInner: true, report: bytes =>
     {
         ThrowIfStopped();
         _progress.Add(bytes);

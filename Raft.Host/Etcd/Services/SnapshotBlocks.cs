@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
+using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 
 namespace Raft.Host.Etcd;
@@ -10,7 +11,7 @@ namespace Raft.Host.Etcd;
 /// of it to a file, and check the hash.
 /// </summary>
 /// <param name="responses">Gets the blocks.</param>
-internal sealed class SnapshotBlocks(IServerStreamWriter<SnapshotResponse> responses) : Stream
+internal sealed class SnapshotBlocks(IServerStreamWriter<SnapshotResponse> responses) : SimpleStream
 {
     private const int Alignment = 512;
 
@@ -18,19 +19,11 @@ internal sealed class SnapshotBlocks(IServerStreamWriter<SnapshotResponse> respo
     private long _length;
     private long _sent;
 
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
     public override bool CanWrite => true;
 
     public override long Length => _length;
 
-    public override long Position
-    {
-        get => _sent;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _sent;
 
     /// <summary>Sets the length of the backup, before its first byte.</summary>
     public void Begin(long length) => _length = (length + Alignment - 1) / Alignment * Alignment;
@@ -53,18 +46,6 @@ internal sealed class SnapshotBlocks(IServerStreamWriter<SnapshotResponse> respo
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

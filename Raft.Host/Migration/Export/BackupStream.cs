@@ -9,7 +9,7 @@ namespace Raft.Host.Migration;
 /// </summary>
 /// <param name="read">Reads the next bytes. It returns 0 at the end.</param>
 /// <param name="length">The number of bytes, at most.</param>
-internal sealed class BackupStream(Func<Memory<byte>, int> read, long length) : Stream
+internal sealed class BackupStream(Func<Memory<byte>, int> read, long length) : SimpleStream
 {
     private readonly byte[] _buffer = new byte[256 << 10];
     private Memory<byte> _unread;
@@ -21,17 +21,9 @@ internal sealed class BackupStream(Func<Memory<byte>, int> read, long length) : 
 
     public override bool CanRead => true;
 
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => _length;
 
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     /// <exception cref="InvalidDataException">The bytes do not begin like a backup.</exception>
     public LedgerSnapshot ReadRecord()
@@ -51,8 +43,6 @@ internal sealed class BackupStream(Func<Memory<byte>, int> read, long length) : 
                 + (_position != _length ? "its end is missing" : "the checksum of the image is wrong"));
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
     public override int Read(Span<byte> buffer)
     {
         if (_unread.IsEmpty && _position < _length)
@@ -64,14 +54,4 @@ internal sealed class BackupStream(Func<Memory<byte>, int> read, long length) : 
         Progress?.Invoke(count);
         return count;
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

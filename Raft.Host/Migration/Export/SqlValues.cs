@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Raft.Actors.Machines;
 using SQLitePCL;
 
@@ -71,7 +70,7 @@ internal static class SqlValues
             SqlForm.Real when double.TryParse(
                 json.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var named) =>
                 raw.sqlite3_bind_double(to, at, named),
-            _ => raw.sqlite3_bind_text(to, at, json.ValueIsEscaped ? Unescaped(ref json) : json.ValueSpan),
+            _ => raw.sqlite3_bind_text(to, at, json.ValueIsEscaped ? Unescaped(json.ValueSpan) : json.ValueSpan),
         },
     };
 
@@ -107,16 +106,6 @@ internal static class SqlValues
         return raw.sqlite3_bind_text(to, at, text.TrimEnd((byte)'0').TrimEnd((byte)'.'));
     }
 
-    private static byte[] Unescaped(ref Utf8JsonReader json)
-    {
-        try
-        {
-            return Encoding.UTF8.GetBytes(json.GetString()!);
-        }
-        catch (InvalidOperationException)
-        {
-            // UTF-8 does not have half of a surrogate pair, so that becomes U+FFFD.
-            return Encoding.UTF8.GetBytes(Regex.Unescape(Encoding.UTF8.GetString(json.ValueSpan)));
-        }
-    }
+    // UTF-8 does not have half of a surrogate pair, so that becomes U+FFFD.
+    private static byte[] Unescaped(ReadOnlySpan<byte> text) => Encoding.UTF8.GetBytes(JsonText.Unescape(text));
 }

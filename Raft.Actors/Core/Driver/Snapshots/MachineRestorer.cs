@@ -189,7 +189,8 @@ internal sealed class MachineRestorer(INodeState node, INodeThread thread, INode
     {
         using var image = images.Open(snapshot);
         var header = snapshot.Snapshot;
-        using var counted = new ProgressStream(image, thread, "Restoring the state", header.SizeBytes);
+        var progress = new ImageProgress(thread, "Restoring the state", header.SizeBytes);
+        using var counted = new WatchedStream(image, progress.Add);
         node.Applier.Restore(counted, header.Configuration, snapshot.ChangesSince, header.LastChange);
     }
 }

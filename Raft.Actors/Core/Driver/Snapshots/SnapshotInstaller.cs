@@ -130,7 +130,7 @@ internal sealed class SnapshotInstaller(
                 DiskPlan.CheckReceiving(images.MeasureFreeBytes(), size, part.Offset, own);
             _image.Position = part.Offset;
             _image.Write(part.Data.Span);
-            ProgressStream.Report(thread, "Receiving the leader's state", part.Offset, part.End, size);
+            ImageProgress.Report(thread, "Receiving the leader's state", part.Offset, part.End, size);
         }
 
         if (parts[^1].End == parts[^1].Header!.SizeBytes)

@@ -80,7 +80,12 @@ internal sealed class StateOnDisk(IStateMachine machine, MachineAbilities abilit
         if (since is { } from)
             CheckFits(from, position);
         if (_durable is not null)
-            image = new StoppableStream(image, _stop.Token);
+        {
+            // A read that fails ends the restore of any state machine.
+            var stopped = _stop.Token;
+            image = new WatchedStream(image, _ => stopped.ThrowIfCancellationRequested());
+        }
+
         Change(() =>
         {
             if (since is not null)

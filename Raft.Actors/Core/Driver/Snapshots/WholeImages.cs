@@ -114,7 +114,8 @@ internal sealed class WholeImages(
                 using var changed = images.Open(latest);
                 written = images.Write(number, target =>
                 {
-                    using var counted = new ProgressStream(target, thread, Work, stateBytes) { Check = checkDisk };
+                    var progress = new ImageProgress(thread, Work, stateBytes, checkDisk);
+                    using var counted = new WatchedStream(target, progress.Add);
                     Applier.WriteWhole(changed, view, counted);
                 });
             },

@@ -71,10 +71,10 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
 
     private sealed class StoppingImage(IDisposable disk, byte[] bytes) : MemoryStream(bytes)
     {
-        public override int ReadByte()
+        public override int Read(Span<byte> buffer)
         {
             disk.Dispose();
-            return base.ReadByte();
+            return base.Read(buffer);
         }
     }
 

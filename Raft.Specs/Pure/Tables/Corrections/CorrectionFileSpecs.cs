@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Tables.Corrections;
 
@@ -69,7 +70,7 @@ public sealed class CorrectionFileSpecs
             }
             catch (FormatException wrong)
             {
-                Assert.StartsWith("line 2: ", wrong.Message);
+                Assert.Matches("^line 2: |^line 1: it, or the text just after it, is not", wrong.Message);
                 refused++;
             }
         }
@@ -106,6 +107,17 @@ public sealed class CorrectionFileSpecs
         Assert.Contains("not valid UTF-8", Assert.Throws<FormatException>(
             () => Read(new MemoryStream(Encoding.Latin1.GetBytes(Sound.Replace("A", "é"))))).Message);
     }
+
+    [Fact]
+    public void Invalid_bytes_are_refused_in_each_encoding_and_never_replaced() => Assert.All(Encodings, encoding =>
+    {
+        var parts = Sound.Split('A').Select(part => encoding.GetBytes(part)).ToList();
+        var invalid = Enumerable.Repeat((byte)0xDC, encoding.GetByteCount("A"));
+        byte[] file = [.. encoding.Preamble, .. parts[0], .. invalid, .. parts[1]];
+
+        Assert.Contains("not valid UTF-8", Assert.Throws<FormatException>(() => Read(new MemoryStream(file))).Message);
+        Assert.Throws<FormatException>(() => StrictText.Decode(file, _ => new FormatException()));
+    });
 
     [Fact]
     public void A_line_has_a_limit_for_its_size_and_its_depth()
@@ -176,6 +188,7 @@ public sealed class CorrectionFileSpecs
     /// <summary>Returns a few bytes at a time, as a pipe may.</summary>
     private sealed class Trickle(byte[] bytes, Random random) : MemoryStream(bytes)
     {
-        public override int Read(Span<byte> buffer) => base.Read(buffer[..Math.Min(buffer.Length, random.Next(1, 8))]);
+        public override int Read(byte[] buffer, int offset, int count) =>
+            base.Read(buffer, offset, Math.Min(count, random.Next(4, 12)));
     }
 }

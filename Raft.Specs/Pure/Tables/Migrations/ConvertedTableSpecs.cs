@@ -147,6 +147,28 @@ public sealed class ConvertedTableSpecs : ConversionBench
     }
 
     [Fact]
+    public void What_Equals_ignores_is_named_by_the_dry_run_and_kept_for_a_rollback()
+    {
+        var starts = new DateTimeOffset(2027, 7, 1, 0, 30, 0, TimeSpan.FromHours(2));
+        RaftTable<int, BookingV1> old = null!;
+        RaftTable<int, Booking> bookings = null!;
+        Deploy<OrderV1>((release, _) => old = release.Has<int, BookingV1>("bookings"));
+        Do(() => old.Set(1, new(starts, 12.50m, new(7, "555"), Guests: 1)));
+        Deploy<OrderV1>((release, _) => release.Migrates(
+            bookings = release.Has<int, Booking>("bookings"),
+            (BookingV1 one) => new Booking(one.Starts.UtcDateTime, (int)(one.Price * 100), one.Host.Id, one.Guests),
+            one => new BookingV1(new(one.Utc), one.Cents / 100m, new(one.HostId, ""), one.Guests)));
+
+        Assert.Matches("discards or rounds Host.*Price.*Starts", Assert.Single(Try().Losses));
+        Do(() => bookings.Set(1, bookings[1] with { Guests = 2 }));
+
+        Deploy<OrderV1>((release, _) => old = release.Has<int, BookingV1>("bookings"));
+        var kept = Read(() => old[1]);
+        Assert.Equal(
+            (starts.Offset, 2, "555", 2), (kept.Starts.Offset, (int)kept.Price.Scale, kept.Host.Phone, kept.Guests));
+    }
+
+    [Fact]
     public void Replacing_a_row_on_which_the_function_fails_keeps_what_it_discards()
     {
         var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
@@ -246,6 +268,17 @@ public sealed class ConvertedTableSpecs : ConversionBench
 
         Assert.Null(inspected.Mismatch);
         Assert.Equal(backup, restored.ToArray());
+    }
+
+    private sealed record BookingV1(DateTimeOffset Starts, decimal Price, Customer Host, int Guests);
+
+    private sealed record Booking(DateTime Utc, int Cents, int HostId, int Guests);
+
+    private sealed record Customer(int Id, string Phone)
+    {
+        public bool Equals(Customer? other) => other?.Id == Id;
+
+        public override int GetHashCode() => Id;
     }
 
     private sealed record BasketV1(string Owner, ImmutableArray<OrderV1> Orders);
