@@ -94,10 +94,6 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public string? Refusal { get; set; }
 
-    public string? NeedsLibrary => Mismatch is null && (Schema.Earlier is not null || Binding.AddsChangedTypes)
-        ? "a migration or a widened type needs RaftAkka 0.8.0 or later on all members first"
-        : null;
-
     /// <summary>Whether the next job copies a table or erases one. No request waits for that as for an index.</summary>
     public bool HasPacedJob => TableJob.Next(_applied.Jobs, 0, mayGrow: true)?.Kind
         is JobKind.Copy or JobKind.EraseTable or JobKind.EraseIndex;
@@ -164,11 +160,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                 };
                 (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
                 result = CatalogFacts.Confirm(result, before.Binding.HasFacts, context.Index);
-                if (leader.HasFormerRows)
-                    tables.Rows.FindFormer(result.Rows);
+                tables.Rows.FindFormer(result.Rows);
             }
 
-            command = result.Write(leader.HasFormerRows);
+            command = result.Write();
             if (began is { } start)
                 ChoreTime = _now!() - start;
         }

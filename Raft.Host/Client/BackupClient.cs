@@ -16,8 +16,8 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
     private const int BufferBytes = 128 * 1024;
     private const string Latest = "?consistency=linearizable";
 
-    /// <summary>The refusal of the versions before 0.1.0, whose download cannot catch up.</summary>
-    private const string TakesNoConsistency = "There is no parameter 'consistency' here.";
+    /// <summary>Without this header, a node of version 0.8.0 builds the whole backup in its memory.</summary>
+    private static readonly (string, string) Streamed = ("X-Raft-Backup", "2");
 
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(15);
 
@@ -55,8 +55,6 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
             // Behind a load balancer another process may get the next request, so that one must catch up too.
             var address = AddressOf(node);
             var answer = await Download(node, address, consistency is "" ? Latest : consistency, target, cancel);
-            if (answer.Problem.Detail == TakesNoConsistency)
-                answer = await Download(node, address, "", target, cancel);
             if (HasNoImage(answer) && consistency is "" or Latest
                 && await SaveFromOther(node, target, cancel) is { } saved)
                 return saved;
@@ -119,8 +117,7 @@ internal sealed class BackupClient(ClusterClient cluster, TimeSpan timeout, Acti
                 : $"waiting for {address.Authority} to take its backup"),
             null, ReportEvery, ReportEvery);
         var (answer, refusal) = await cluster.Open(
-            address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true,
-            (InspectionApi.FormatHeader, "2"));
+            address, "/v1/backup" + query, "application/octet-stream", cancel, isSlow: true, Streamed);
         if (answer is null)
             return refusal ?? HttpAnswer.Unavailable($"{node.Address.Authority} did not respond in time");
         using (answer)

@@ -169,10 +169,9 @@ public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         .SelectMany(node => node.Status?.Peers ?? []).Where(peer => voters.Contains(peer.Node))
         .Select(peer => peer.Address).Distinct().Order(StringComparer.Ordinal);
 
-    // An earlier release without the list has only this sentence.
     private static bool HasReasonToWait(StatusBody empty) => empty.Problems?.Any(one => one.Member == empty.Node
         && ProblemCodes.Find(one.Code) is ProblemCode.NotFounded or ProblemCode.MemberNotAdded or ProblemCode.DiskLost)
-        ?? empty.Problem != "No leader is known.";
+        == true;
 
     private IEnumerable<string> Withholding => Collected.Concat(ByInformation).SelectMany(one => one.Problems ?? [])
         .Where(one => one.Code == ProblemCode.VoteWithheld.Name()).Select(one => one.Member!);

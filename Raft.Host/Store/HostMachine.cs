@@ -76,9 +76,6 @@ internal sealed class HostMachine(KeyValueMachine keys, UserView view) : IDurabl
 
     public long UncommittedBytes => ((IDurableStateMachine)keys).UncommittedBytes;
 
-    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
-        keys.RequestLevel(command, logLevel);
-
     /// <summary>The first version had neither users and quotas nor locks.</summary>
     public int LevelOf(ReadOnlyMemory<byte> command)
     {

@@ -33,28 +33,6 @@ public sealed class FrozenServiceSpecs
         AssertThePlacedTablesOpen(Release.Of(version).Folder);
 
     [Fact]
-    public Task One_command_gives_all_shards_of_0_7_0_the_new_format() => OnEachHost<TableErrands>(
-        Path.Combine(Release.Of("0.7.0").Folder, FrozenPlacement.TablesFolder),
-        async (client, _, host) =>
-            Assert.Equal(3 + host, await client.Send(new TableErrands.NoteOnce($"from {host}"))),
-        async root =>
-        {
-            string[] set = ["--group", FrozenPlacement.Name, "--nodes", root];
-            Assert.Contains(
-                $"raft tables --group {FrozenPlacement.Name} --upgrade-format",
-                (await CliRun.RunPatiently(["status", .. set])).Error);
-
-            var done = await Wait.For(
-                "all hosts know each other", () => CliRun.Run(["tables", "--upgrade-format", .. set]),
-                run => run.Code == 0);
-
-            Assert.Equal($"{FrozenPlacement.Name} uses the format of 0.8.0", done.Output.Trim());
-            await Wait.For(
-                "the hint is gone", () => CliRun.Run(["status", .. set]),
-                run => run.Code == 0 && !run.Error.Contains("--upgrade-format", StringComparison.Ordinal));
-        });
-
-    [Fact]
     public async Task The_tables_of_this_build_and_of_each_release_keep_their_rows_receipts_and_pending_work()
     {
         using var present = TempFolder.Create("frozen");

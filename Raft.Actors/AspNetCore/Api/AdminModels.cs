@@ -25,7 +25,6 @@ public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index 
     /// <summary>
     /// What a POST has achieved for its member. <c>added</c>: it has its role and, if it is a voter, has acknowledged
     /// entries. <c>moved</c> or <c>changed</c>: its new address or priority is committed, but it may not be running.
-    /// Absent if the leader is older than 0.5.0.
     /// </summary>
     public string? Result { get; init; }
 

@@ -24,7 +24,7 @@ public sealed record StatusBody(
     /// <summary>Present, and true, while the node refuses keys because it differs from the majority.</summary>
     public bool? Diverged { get; init; }
 
-    /// <summary>The version of the program. Versions before 0.2.0 have none of the fields from here on.</summary>
+    /// <summary>The version of the program.</summary>
     public string? Version { get; init; }
 
     /// <summary>The highest feature level that this node knows.</summary>
@@ -60,7 +60,7 @@ public sealed record StatusBody(
     /// <summary>Why the node is not ready, and what to do. Absent if it is ready, or if it only lags behind.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The problems, the most severe first. Versions before 0.5.0 have no such list.</summary>
+    /// <summary>The problems, the most severe first.</summary>
     public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
 
     /// <summary>Advice about an unsafe setting, or about a step that is left. Usually absent.</summary>
@@ -71,9 +71,7 @@ public sealed record StatusBody(
     /// <param name="autopilot">What autopilot does, or waits for; null while it is off.</param>
     /// <param name="level">The highest feature level of the node's state machine, if it is known.</param>
     /// <param name="group">The name of an embedded group; null for the store.</param>
-    /// <param name="set">The name of its set of shards, or null.</param>
-    internal static StatusBody From(
-        NodeStatus status, string? autopilot, int? level, string? group = null, string? set = null) => new(
+    internal static StatusBody From(NodeStatus status, string? autopilot, int? level, string? group = null) => new(
         status.Node.Value,
         status.Role switch
         {
@@ -98,7 +96,7 @@ public sealed record StatusBody(
         {
             Diverged = status.Divergence is { StopsServing: true } ? true : null,
             Problem = status.Problem(group),
-            Hint = Hints(status.Founding?.Hint(), AspNetCore.TablesApi.FormatHint(status.Configuration, set ?? group)),
+            Hint = status.Founding?.Hint(),
             History = status.History,
             OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
             Version = OwnVersion,
@@ -108,10 +106,6 @@ public sealed record StatusBody(
             QuotaBytes = status.MaxStateBytes,
             Alarms = AlarmBody.Of(status),
         };
-
-    /// <summary>The value of <see cref="Hint"/> for several, of which some are null: a line for each.</summary>
-    internal static string? Hints(params string?[] hints) =>
-        string.Join('\n', hints.OfType<string>()) is [_, ..] all ? all : null;
 
     // After the + comes the commit.
     internal static string OwnVersion { get; } = typeof(StatusBody).Assembly

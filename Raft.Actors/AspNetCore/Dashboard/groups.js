@@ -15,7 +15,6 @@ const hasSets = await showSets(byId("sets"));
 const list = new PagedList(byId("groups"));
 list.open({
   url: hasSets ? "v1/groups?shards=false" : "v1/groups",
-  olderUrl: "v1/groups",
   empty: "This process has no node. A process finds the groups of AddRaftGroup, and those of the ActorSystem among its services.",
   shown: (part) => {
     byId("groups").hidden = hasSets && part.total === 0;
@@ -26,9 +25,6 @@ list.open({
     el("a", { href: `groups/${encodeURIComponent(group.name)}/` }, group.name), KINDS[group.kind] ?? "state machine",
     `${group.node}, ${group.role ?? "starting"}`, group.leader ? `${group.leader}, term ${count(group.term)}` : "none",
     count(group.members),
-    // Behind a load balancer, a process of an earlier version can answer.
-    !group.problems ? group.problem ?? group.health
-      : group.problems.length === 0 ? el("span", { class: "healthy" }, "none")
-        : el("ul", {}, ...group.problems.map(problemLine)),
+    group.problems.length === 0 ? el("span", { class: "healthy" }, "none") : el("ul", {}, ...group.problems.map(problemLine)),
   ],
 });

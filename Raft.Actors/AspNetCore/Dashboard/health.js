@@ -64,9 +64,6 @@ export class Health {
   }
 }
 
-/** A node of 0.1.0 reports no version. */
-export const versionOf = (status) => status.version ?? "0.1.0 or earlier";
-
 // The store omits its size when it is empty.
 const hasSize = (status) => status.quotaBytes > 0 && (status.sizeBytes ?? status.keys) !== undefined;
 
@@ -76,8 +73,8 @@ const used = (status) => `${size(status.sizeBytes ?? 0)} of ${size(status.quotaB
 
 function cellsOf({ name, link, status }) {
   const number = (value) => value === undefined ? "–" : count(value);
-  return !status || link !== "open" ? [name, status ? versionOf(status) : "–", ...Array(6).fill("–")] : [
-    name, versionOf(status), status.featureLevel === undefined ? "–" : `${status.clusterFeatureLevel ?? "–"} of ${status.featureLevel}`,
+  return !status || link !== "open" ? [name, status?.version ?? "–", ...Array(6).fill("–")] : [
+    name, status.version, status.featureLevel === undefined ? "–" : `${status.clusterFeatureLevel ?? "–"} of ${status.featureLevel}`,
     hasSize(status) ? used(status) : "–", number(status.keys), number(status.leases), number(status.watchers),
     status.snapshotIndex ? count(status.snapshotIndex) : "none",
   ];

@@ -21,22 +21,22 @@ export async function read(url) {
   return answer.ok ? body : null;
 }
 
-/** A key with its value and its details; null if there is none. A node of 0.1.0 has no details. */
+/** A key with its value and its details; null if there is none. */
 export async function readKey(node, key) {
   if (keyProblem(key))
     throw new Error(keyProblem(key));
   const item = await read(urlOf(node, key));
-  const details = item && await read(`${urlOf(node, key)}?details`).catch(without(400));
+  const details = item && await read(`${urlOf(node, key)}?details`);
   // If the key changes between the two reads, a write with the index of the value is refused.
   return item && { ...details, ...item };
 }
 
-/** A page of the keys with a prefix, as this node has them, and their number if the node counts. */
+/** A page of the keys with a prefix, as this node has them, and their number. */
 export async function readPage(node, prefix, after, limit) {
   const url = `${node.origin}/v1/kv?consistency=stale&prefix=${encodeURIComponent(prefix)}`;
   const page = await read(`${url}&limit=${limit}${after ? `&after=${encodeURIComponent(after)}` : ""}`);
   const isAll = !after && !page.more && !page.omitted;
-  const total = isAll ? page.items.length : (await read(`${url}&count`).catch(without(400)))?.count;
+  const total = isAll ? page.items.length : (await read(`${url}&count`))?.count;
   return { ...page, total };
 }
 

@@ -8,7 +8,7 @@ const REFRESH_MS = 2000;
 
 /**
  * @typedef {{url: string, headings: (Node | string)[] | ((part: object) => string[]), cellsOf: (item: object) => (Node | string)[],
- *   empty: string, olderUrl?: string, once?: boolean, hasTokens?: boolean, look?: string, shown?: (part: object) => void}} View
+ *   empty: string, once?: boolean, hasTokens?: boolean, look?: string, shown?: (part: object) => void}} View
  */
 
 export class PagedList {
@@ -41,16 +41,13 @@ export class PagedList {
   async load() {
     if (!this.view)
       return;
-    const [load, { url, olderUrl, once, hasTokens }, begun] = [++this.loads, this.view, Date.now()];
+    const [load, { url, once, hasTokens }, begun] = [++this.loads, this.view, Date.now()];
     clearTimeout(this.timer);
     const start = !hasTokens ? `from=${this.starts.at(-1)}&` : this.starts.length > 1 ? `after=${this.starts.at(-1)}&` : "";
-    const address = (base) => `${base}${base.includes("?") ? "&" : "?"}${start}count=${ROWS}&timeout=2s`;
-    let part = await read(address(url));
-    // Behind a load balancer, a process of an earlier version can refuse a new parameter.
-    if (part.status === 400 && olderUrl)
-      part = await read(address(olderUrl));
+    const address = `${url}${url.includes("?") ? "&" : "?"}${start}count=${ROWS}&timeout=2s`;
+    let part = await read(address);
     if (part.status === 503)
-      part = { ...await read(`${address(url)}&consistency=stale`), isStale: true };
+      part = { ...await read(`${address}&consistency=stale`), isStale: true };
     if (load !== this.loads)
       return;
     // The last items of a list have gone.
@@ -61,8 +58,7 @@ export class PagedList {
     // A list that takes long is read less often.
     const again = () => this.timer = setTimeout(() => document.hidden ? again() : this.load(),
       Math.max(REFRESH_MS, once ? 0 : 5 * Math.min(2000, Date.now() - begun)));
-    // Up to 0.6.0, only the note says that a list is partial.
-    if (!once || !part.items || (part.isPartial ?? part.note?.includes("still")))
+    if (!once || !part.items || part.isPartial)
       again();
   }
 

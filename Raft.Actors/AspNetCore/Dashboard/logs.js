@@ -2,7 +2,6 @@
 
 import { Actions } from "./actions.js";
 import { byId, count, el, lastDigits, setText, set, tint } from "./dom.js";
-import { versionOf } from "./health.js";
 
 const MOST_CELLS = 24;
 const CELL_PX = 29;
@@ -45,7 +44,7 @@ export class Logs {
       this.#cells(row, node, first, fits);
       const { state } = node;
       setText(row.facts, state ? facts(state, row.picked) : "");
-      setText(row.version, node.status ? versionOf(node.status) : "");
+      setText(row.version, node.status?.version ?? "");
       row.actions?.show(demo);
     }
   }

@@ -49,8 +49,7 @@ internal static class EffectList
     public static async Task<List<EffectProgress>?> Progress(
         RaftGroup group, List<EffectId> ids, TimeSpan timeout, CancellationToken cancel) => ids.Count == 0
         ? null
-        : EffectAttempts.Read(await AskLeader(group, EffectAttempts.QueryFor(ids), timeout, cancel))
-            ?? EffectAttempts.Read(await AskLeader(group, EffectAttempts.QueryFor(ids, isOld: true), timeout, cancel));
+        : EffectAttempts.Read(await AskLeader(group, EffectAttempts.QueryFor(ids), timeout, cancel));
 
     private static async Task<ReadOnlyMemory<byte>> AskLeader(
         RaftGroup group, ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken cancel) =>

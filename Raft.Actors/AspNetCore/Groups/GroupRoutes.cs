@@ -55,7 +55,6 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         }
 
         AddForGroup(routes, Group, "GET", "/v1/tables", onlyLooks: true, OnlyWithReplica(TablesApi.List));
-        AddForGroup(routes, Group, "POST", TablesApi.FormatRoute, onlyLooks: false, TablesApi.UpgradeFormat);
         AddForGroup(routes, Group, "DELETE", "/v1/indexes/{name}", onlyLooks: false, TablesApi.DropIndex);
         AddForGroup(routes, Group, "POST", "/v1/indexes/{name}/rebuild", onlyLooks: false, TablesApi.RebuildIndex);
         AddForGroup(routes, Group, "POST", CorrectionsApi.Route, onlyLooks: false, new CorrectionsApi(access).Serve);

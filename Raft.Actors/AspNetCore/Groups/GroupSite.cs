@@ -73,8 +73,8 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
 
     // A status does not carry the version of its process.
     public override StatusBody StatusOf(HttpContext context, NodeStatus status) => status.Node == Self
-        ? StatusBody.From(status, group.Autopilot, MachineOf(group)?.Level, group.Name, group.Link.Shard?.Name)
-        : StatusBody.From(status, null, null, group.Name, group.Link.Shard?.Name) with { Version = "-" };
+        ? StatusBody.From(status, group.Autopilot, MachineOf(group)?.Level, group.Name)
+        : StatusBody.From(status, null, null, group.Name) with { Version = "-" };
 
     public override async Task SendLog(HttpContext context, Func<Task<LogPage>> read, TimeSpan timeout) =>
         await context.Response.WriteAsJsonAsync(

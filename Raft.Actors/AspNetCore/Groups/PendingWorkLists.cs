@@ -64,7 +64,6 @@ internal static class PendingWorkLists
     public static async Task<(EffectRequestOutcome Outcome, CommandAnswer Answer)> OrderOne(
         GroupSite site, string name, EntryCause cause, string user, TimeSpan timeout, CancellationToken cancel)
     {
-        // A leader with version 0.4.0 would report success for any id.
         if (IdOf(name) is not { } id || id.In(site.Group.Name) != name
             || site.Machine?.Applied.PendingWork.Has(id) != true)
             return (EffectRequestOutcome.NoEffect, new CommandAnswer.Refused($"there is no effect '{name}'"));

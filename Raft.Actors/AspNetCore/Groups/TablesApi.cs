@@ -5,21 +5,9 @@ using Raft.Actors.Protocol;
 
 namespace Raft.AspNetCore;
 
-/// <summary>The tables of a <c>RaftTableMachine</c>, and an operator's requests for their indexes and format.</summary>
+/// <summary>The tables of a <c>RaftTableMachine</c>, and an operator's requests for their indexes.</summary>
 internal static class TablesApi
 {
-    public const string FormatRoute = "/v1/format/upgrade";
-
-    /// <summary>The hint for a group of tables that has not taken that step; otherwise null.</summary>
-    /// <param name="members">Its configuration.</param>
-    /// <param name="group">Its name, or that of its set.</param>
-    public static string? FormatHint(ClusterConfiguration members, string? group) =>
-        members is { Level: >= FeatureLevel.Tables, LibraryLevel: < FeatureLevel.FormerRows }
-            ? "There are tables that still have the format of RaftAkka 0.7.0. The new one is faster, but a group or a "
-                + "shard that has it cannot go back to that version. When all hosts have 0.8.0 and you are sure to "
-                + $"stay, run raft tables --group {group} --upgrade-format."
-            : null;
-
     public static async Task List(GroupSite site, HttpContext context)
     {
         if (await Begin(site, context) is not var (_, tables))
@@ -46,9 +34,6 @@ internal static class TablesApi
 
     public static Task RebuildIndex(GroupSite site, HttpContext context) =>
         ChangeIndex(site, context, TableRequestKind.RebuildIndex);
-
-    public static Task UpgradeFormat(GroupSite site, HttpContext context) =>
-        Order(site, context, TableMessages.Request(TableRequestKind.UpgradeFormat));
 
     /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
     public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>

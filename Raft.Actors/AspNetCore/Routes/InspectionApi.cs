@@ -14,9 +14,6 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal sealed class InspectionApi(AdminSite site)
 {
-    /// <summary>With the value 2 the client accepts a backup in the second format, which needs no memory.</summary>
-    public const string FormatHeader = "X-Raft-Backup";
-
     /// <summary>In the answer of an embedded group: the node that has taken the backup.</summary>
     public const string NodeHeader = "X-Raft-Node";
 
@@ -97,12 +94,7 @@ internal sealed class InspectionApi(AdminSite site)
         {
             using var backup = await FreshBackup(freshness, timeout, cancel);
             context.Response.Headers["X-Raft-Index"] = backup.Index.ToString(CultureInfo.InvariantCulture);
-            // Clients of the first version know only the first format.
-            var isFirst = backup.FitsFirstFormat && context.Request.Headers[FormatHeader] != "2";
-            void Begin(long length) => context.Response.ContentLength = length;
-            await (isFirst
-                ? backup.WriteFirstFormatTo(context.Response.Body, Begin, cancel)
-                : backup.WriteTo(context.Response.Body, Begin, cancel));
+            await backup.WriteTo(context.Response.Body, length => context.Response.ContentLength = length, cancel);
         });
     }
 

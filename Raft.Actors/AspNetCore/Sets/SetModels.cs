@@ -41,7 +41,7 @@ internal sealed record PlacementBody(
 {
     public const string Blocked = "blocked";
 
-    /// <summary>The last moves that this host has seen end, the latest first. Absent up to 0.6.0.</summary>
+    /// <summary>The last moves that this host has seen end, the latest first.</summary>
     public IReadOnlyList<MoveBody>? RecentMoves { get; init; }
 }
 

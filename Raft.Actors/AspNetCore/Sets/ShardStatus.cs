@@ -53,9 +53,7 @@ internal static class ShardStatus
             Bytes = best.StateBytes ?? group.PlacedShard?.Lead?.MemoryBytes,
             MemoryNeeded = group.PlacedShard?.Lead?.MemoryBytes,
             DiskNeeded = group.PlacedShard?.Lead?.DiskBytes,
-            Hint = StatusBody.Hints(
-                answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
-                TablesApi.FormatHint(best.Configuration, group.Link.Shard?.Name)),
+            Hint = answers.Select(one => one.Founding?.Hint()).OfType<string>().FirstOrDefault(),
         };
     }
 

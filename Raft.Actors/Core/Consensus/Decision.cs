@@ -139,17 +139,6 @@ internal abstract record Decision
             + "Versions with a lower level cannot join this cluster any more";
     }
 
-    /// <summary>A member's version is too old for the log, so the leader sends it no entries.</summary>
-    /// <param name="Member">The member.</param>
-    /// <param name="Level">The level of the log.</param>
-    public sealed record MemberTooOld(NodeId Member, FeatureLevel Level) : Decision
-    {
-        public override bool IsFault => true;
-
-        protected override string Text => $"Sends no entries to {Member}: its version cannot read this log, which has "
-            + $"the feature level {Level}. Upgrade {Member}";
-    }
-
     /// <summary>
     /// A follower lost entries that it had acknowledged. The leader no longer counts them, and sends them again.
     /// </summary>

@@ -107,7 +107,7 @@ internal sealed partial class Leader : Role
         replica.Leader = replica.Self;
         replica.TimedOutElections = 0;
         turn.Note(new Decision.Elected(replica.Ledger.Term, leader.Log.LastIndex));
-        leader._appender.Append(replica.History.FirstEntries(leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);
+        leader._appender.Append([replica.History.FirstEntry(leader._clock.NewEntry(EntryKind.NoOp, turn.Now))], turn);
         leader.Heartbeat(turn);
     }
 
@@ -231,6 +231,7 @@ internal sealed partial class Leader : Role
             Install(withoutUnfit, turn);
         if (!_transfer.IsInProgress && Replica.History.Missing() is { } id)
             _appender.Append([_clock.NewEntry(EntryKind.NoOp, turn.Now).Proposing(id)], turn);
+        _appender.RaiseIfDue(turn);
         // A transfer starts only after the appends above, because a transferee that lacks an entry would lose the
         // election.
         _transfer.OfferToHigherPriority(_peers, turn);

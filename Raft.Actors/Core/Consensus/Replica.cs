@@ -204,11 +204,6 @@ internal sealed class Replica
     /// <summary>The term for which an operator has made this node the leader, or 0.</summary>
     internal long ChosenTerm { get; set; }
 
-    /// <summary>
-    /// The library feature level to which the next command raises the log if all members support it; or 0.
-    /// </summary>
-    internal int WantedLibraryLevel { get; init; }
-
     /// <summary>The members that must not lead, because their state differs from the majority.</summary>
     internal IReadOnlyList<NodeId> Diverged { get; set; } = [];
 

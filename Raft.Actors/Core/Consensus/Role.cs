@@ -389,8 +389,6 @@ internal abstract class Role(Replica replica)
     {
         if (request.Term == Ledger.Term && Ledger.VotedFor is { } other && other != from)
             return $"this node voted for {other} in this term already";
-        if (!replica.Levels.CanRead(from))
-            return "its version cannot read this log";
         if (replica.History.IsTooShort(request.LastLogIndex, epoch))
             return "it lacks entries that a leader has reported as committed";
         if (request.LastLogIndex == 0 && replica.Founding.MayHideData)

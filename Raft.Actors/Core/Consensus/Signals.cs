@@ -18,7 +18,7 @@ internal sealed record Received(NodeId From, PeerMessage Message, long Incarnati
     public int? Level { get; init; }
 
     /// <summary>The feature level of the library that the sender tells.</summary>
-    public int LibraryLevel { get; init; }
+    public int LibraryLevel { get; init; } = FeatureLevel.KnownLibrary;
 
     /// <summary>The sender's time of day in Unix milliseconds, or 0.</summary>
     public long UtcMs { get; init; }

@@ -135,7 +135,6 @@ internal sealed partial class NodeDriver
             IsCompatible = member => Results?.IsCompatible(member) != false,
             KnowsAsMuch = member => Results?.KnowsAsMuch(member) != false,
             HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
-            WantedLibraryLevel = Abilities.PendingWork is null ? 0 : FeatureLevel.Records,
             Holds = Succession?.Holds,
             LoadScaling = _effects.LoadScaling,
             Archived = _snapshots.Archive.Log,
@@ -143,6 +142,8 @@ internal sealed partial class NodeDriver
         };
         replica.CommittedBySnapshot(Applier.AppliedIndex);      // it may have replayed its log already
         replica.Levels.Classes = Succession?.Classes;
+        replica.Levels.Floor = new(Abilities.FloorLevel, Math.Min(FeatureLevel.OldestLibrary, Settings.LibraryLevel));
+        replica.Levels.IsBelowFloor = Gate.Old.IsRunning;
         replica.Lost.State = lost;
         replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
         if (_start.Lost is not null)

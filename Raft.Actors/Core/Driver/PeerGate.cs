@@ -6,8 +6,8 @@ namespace Raft.Actors.Driver;
 
 /// <summary>
 /// Keeps out nodes of another history, called <em>strangers</em> here: members of a cluster that was founded or
-/// restored separately from the same settings. Every peer message and forwarded request passes this gate before the
-/// rest of the node sees it.
+/// restored separately from the same settings. It also keeps out versions that are too old. Every peer message and
+/// forwarded request passes this gate before the rest of the node sees it.
 /// </summary>
 internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserver observer, StarvedLeader pool)
 {
@@ -38,6 +38,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
 
     /// <summary>The senders whose messages have not even reached this gate.</summary>
     public DroppedSenders Dropped => field ??= new(node, () => Memory);
+
+    public OldPeers Old => field ??= new(node, observer, () => Memory);
 
     private Ledger Ledger => node.Ledger;
 
@@ -105,6 +107,8 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
     /// </summary>
     public bool Admits(Received received)
     {
+        if (Old.Refuses(received))
+            return false;
         var sender = Judge(received);
         if (sender == Sender.Ours)
         {
@@ -200,8 +204,7 @@ internal sealed class PeerGate(INodeState node, INodeEffects effects, TurnObserv
         if (!HasRoomFor(received.From))
             return;
         var known = _strangers.GetValueOrDefault(received.From);
-        // Reply at most once a second, and not to older versions, which cannot read OtherHistory.
-        var answers = received is { History: not null, Message: not OtherHistory } && now >= known.AnswerAt;
+        var answers = received.Message is not OtherHistory && now >= known.AnswerAt;       // at most once a second
         _strangers[received.From] = (now, answers ? now + AnswerInterval : known.AnswerAt, DiskOf(received.From));
         // Blame the member only if this is a reply to our own message. An unsolicited one may come from a foreign node
         // that merely has the same name.

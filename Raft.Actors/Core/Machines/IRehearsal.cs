@@ -32,9 +32,6 @@ internal interface ILeaderInputs
     /// <summary>Whether the log has the level <see cref="Protocol.FeatureLevel.Records"/> at this entry.</summary>
     bool Records { get; }
 
-    /// <summary>The same for <see cref="Protocol.FeatureLevel.FormerRows"/>.</summary>
-    bool HasFormerRows => false;
-
     /// <summary>The size up to which an entry reaches the followers.</summary>
     int MaxCommandBytes { get; }
 
@@ -54,11 +51,6 @@ internal interface ILeaderInputs
     /// Whether the payload may get a command that needs a level of the state machine, because all members know it.
     /// </summary>
     bool MayUse(int level);
-
-    /// <summary>The payload needs a level of the library, to which the leader must raise the log first.</summary>
-    void NeedsLevel(int library)
-    {
-    }
 
     /// <summary>The time of day in Unix milliseconds, or null if no majority confirms the leader's clock.</summary>
     long? UtcMs();

@@ -20,6 +20,9 @@ internal sealed record MachineAbilities
     /// <summary>Whether no user's code runs in it, so that a different hash is certainly a fault.</summary>
     public bool IsBuiltIn { get; init; }
 
+    /// <summary>The level that this machine has in the oldest version that can run beside this one, or 0.</summary>
+    public int FloorLevel { get; init; }
+
     /// <summary>Whether it reads its snapshots back by itself. Null if it leaves that to the node.</summary>
     public Func<bool>? ChecksSnapshots { get; init; }
 

@@ -97,7 +97,7 @@ public sealed record ReadLog(long From, int Count) : IClientRequest<LogPage>
 
     /// <summary>
     /// For a log backup: how far it has stored the log. It gets only applied entries, also from the archive, and none
-    /// if <see cref="Count"/> is 0. A node before 0.8.0 ignores this.
+    /// if <see cref="Count"/> is 0.
     /// </summary>
     internal LogCursor? Stored { get; init; }
 }

@@ -49,7 +49,7 @@ internal static class AnswerParts
 
     /// <summary>The size of a part that fits into the frames of both sides.</summary>
     /// <param name="ownFrame">The node's frame.</param>
-    /// <param name="callersFrame">The caller's frame; 0 if a node of version 0.1.0 has forwarded the call.</param>
+    /// <param name="callersFrame">The caller's frame; 0 if it is not known.</param>
     public static int PartBytes(int ownFrame, int callersFrame) =>
         Math.Min(MaxPartBytes, Math.Max(SmallestFrame, Math.Min(ownFrame, callersFrame)) - EnvelopeBytes);
 }

@@ -1,9 +1,6 @@
 namespace Raft.Actors.Protocol;
 
-/// <summary>
-/// Messages of several groups that one host sends to another together. A host gets bundles only after it has shown the
-/// level <see cref="FeatureLevel.Bundles"/>.
-/// </summary>
+/// <summary>Messages of several groups that one host sends to another together.</summary>
 /// <param name="Items">The messages, in the order in which they were sent.</param>
 internal sealed record Bundle(IReadOnlyList<BundleItem> Items);
 

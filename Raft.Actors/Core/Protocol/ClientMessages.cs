@@ -79,7 +79,7 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
     /// <summary>The W3C traceparent of the request if it is traced; otherwise null.</summary>
     public string? TraceParent { get; init; }
 
-    /// <summary>What the caller can read: see <see cref="CallerVersion"/>.</summary>
+    /// <summary>Tells nodes of version 0.8.0 that the caller reads batches and answers in parts.</summary>
     public int Version { get; init; }
 
     /// <summary>The largest message that the caller's transport receives, in bytes; 0 if it is not known.</summary>
@@ -102,14 +102,11 @@ internal sealed record ClientCall(long Call, IClientRequest Request, int Timeout
 
     /// <summary>
     /// Whether a node that forwards the request should also pass the answer on, because the leader may be unable to
-    /// reach the caller. A node of version 0.4.0 or earlier ignores it.
+    /// reach the caller.
     /// </summary>
     public bool WantsRelay { get; init; }
 
-    /// <summary>
-    /// How much longer the caller of a read waits, in milliseconds; 0 if it is not known. A node of version 0.7.0 or
-    /// earlier ignores it.
-    /// </summary>
+    /// <summary>How much longer the caller of a read waits, in milliseconds; 0 if it is not known.</summary>
     public int DeadlineMs { get; init; }
 }
 
@@ -127,7 +124,7 @@ internal sealed record RightsChanged : ClientAnswer
 /// <param name="Answer">The answer.</param>
 internal sealed record ClientReturn(long Call, ClientAnswer Answer)
 {
-    /// <summary>Whether the sender can read a <see cref="CallBatch"/>.</summary>
+    /// <summary>Tells clients of version 0.8.0 that the sender reads a <see cref="CallBatch"/>.</summary>
     public bool ReadsBatches { get; init; }
 
     /// <summary>

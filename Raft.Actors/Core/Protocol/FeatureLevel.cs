@@ -5,7 +5,7 @@ namespace Raft.Actors.Protocol;
 /// has its own number.
 /// </summary>
 /// <param name="Machine">The level of the state machine: see <see cref="Machines.IStateMachine.Level"/>.</param>
-/// <param name="Library">The level of this library: one of the constants here, or 0 for version 0.3.0.</param>
+/// <param name="Library">The level of this library: one of the constants here, or 0.</param>
 internal readonly record struct FeatureLevel(int Machine, int Library)
 {
     /// <summary>The library's level from which a command can have the time of day and a seed for GUIDs.</summary>
@@ -27,14 +27,11 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// <summary>The library's level from which a level of the state machine can activate a successor.</summary>
     public const int Successors = 2;
 
-    /// <summary>The library's level from which a host reads a <see cref="Bundle"/>. No log needs it for that.</summary>
-    public const int Bundles = 2;
-
-    /// <summary>The library's level from which tables can have migrations and widened types.</summary>
-    public const int Migrations = 3;
-
-    /// <summary>The library's level from which a result of tables says which rows it replaces.</summary>
-    public const int FormerRows = 3;
+    /// <summary>
+    /// The library's level of version 0.8.0, the oldest that can run beside this one. From it on, a result of tables
+    /// says which rows it replaces, and tables can have migrations and widened types.
+    /// </summary>
+    public const int OldestLibrary = 3;
 
     /// <summary>
     /// The state machine's level of every log with tables. No <c>RaftMachine</c> of any version reaches it, so none
@@ -43,7 +40,7 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     public const int Tables = 7_000_001;
 
     /// <summary>The highest level of the library that this version knows.</summary>
-    public const int KnownLibrary = Migrations;
+    public const int KnownLibrary = 3;
 
     /// <summary>
     /// In a log: the level of the successor that was activated last, or 0. <see cref="Machine"/> alone does not tell,

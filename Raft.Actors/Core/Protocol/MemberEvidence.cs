@@ -2,7 +2,7 @@ namespace Raft.Actors.Protocol;
 
 /// <summary>
 /// What a leader has verified about the one member that a change has added or changed. It is the result of the change,
-/// as text. Leaders before 0.5.0 return none.
+/// as text.
 /// </summary>
 internal static class MemberEvidence
 {

@@ -110,7 +110,7 @@ public sealed record NodeStatus : ClientAnswer
         Veto = Veto,
     };
 
-    /// <summary>What the node has observed, apart from the facts above. Empty from versions before 0.5.0.</summary>
+    /// <summary>What the node has observed, apart from the facts above.</summary>
     internal IReadOnlyList<Symptom> Symptoms { get; init; } = [];
 
     /// <summary>The scheduled backups as the node's process knows them, or null if it has no schedule.</summary>

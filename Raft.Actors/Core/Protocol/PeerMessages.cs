@@ -29,7 +29,7 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     /// </summary>
     public int? Level { get; init; }
 
-    /// <summary>The highest feature level of the library that the sender knows; 0 up to version 0.3.0.</summary>
+    /// <summary>The highest feature level of the library that the sender knows.</summary>
     public int LibraryLevel { get; init; }
 
     /// <summary>The sender's time of day in Unix milliseconds, or 0 if its leader has no use for it.</summary>
@@ -48,7 +48,7 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
 
     /// <summary>
     /// With an <see cref="AppendReply"/>: what the release of a state machine that writes results understands, in that
-    /// machine's own format. Empty before 0.8.0.
+    /// machine's own format.
     /// </summary>
     internal ReadOnlyMemory<byte> Knowledge { get; init; }
 
@@ -56,7 +56,7 @@ internal sealed record PeerEnvelope(string ClusterId, NodeId From, long FromInca
     internal IReadOnlyList<int>? Classes { get; init; }
 
     /// <summary>
-    /// With an <see cref="AppendReply"/>: the last entry that the sender has applied. Null before 0.7.0.
+    /// With an <see cref="AppendReply"/>: the last entry that the sender has applied.
     /// </summary>
     internal long? HasApplied { get; init; }
 
@@ -195,7 +195,7 @@ internal sealed record AppendReply(
 /// <param name="Term">The leader's term.</param>
 internal sealed record TimeoutNow(long Term) : PeerMessage(Term)
 {
-    /// <summary>Whether an operator has requested the transfer. False from a leader before 0.8.0.</summary>
+    /// <summary>Whether an operator has requested the transfer.</summary>
     public bool IsOrdered { get; init; }
 }
 

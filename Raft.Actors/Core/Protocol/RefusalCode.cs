@@ -11,12 +11,3 @@ internal enum RefusalCode
     /// <summary>The command exceeds <c>raft.max-command-size</c>.</summary>
     TooLarge = 2,
 }
-
-/// <summary>Versions before 0.4.0 send no codes. This is the only place that reads their reasons.</summary>
-internal static class OlderRefusals
-{
-    public static RefusalCode CodeOf(string reason) =>
-        reason == "the node was removed from the group: use another node" ? RefusalCode.Removed
-        : reason.StartsWith("the command has ", StringComparison.Ordinal) ? RefusalCode.TooLarge
-        : RefusalCode.None;
-}

@@ -74,7 +74,7 @@ internal sealed record ShardReport(string Problem, ClusterConfiguration Members,
     /// <summary>The kind of the problem.</summary>
     public ShardRefusal Refusal { get; init; }
 
-    /// <summary>Whether its node has stopped, or has not replayed its log. Neither before 0.7.0.</summary>
+    /// <summary>Whether its node has stopped, or has not replayed its log.</summary>
     internal ReplicaTraits Traits { get; init; }
 
     /// <summary>The term of the last entry in its log.</summary>

@@ -29,16 +29,9 @@ internal static class RecoveryEvents
                 $"{self} must be one of the new members, because the cluster continues with its log");
         var epoch = ClusterConfiguration.EpochAfter(ledger.Configuration.Epoch, bootstrap.Incarnation ^ random);
         var entry = GroupBootstrap.Entry(ledger, self, members, epoch);
-        // In the middle of an upgrade, the members that return may have version 0.3.0.
-        var isUpgraded = last.Members.Values.All(
-            member => member.Node == self || member.Incarnation == 0 || member.Levels.Covers(Restarts));
-        if (isUpgraded || last.Levels.Covers(Restarts) || next.AwaitedVoters > 0)
-        {
-            var start = new PositionBase(entry.Index, numbering.First(last, ledger.Log.LastIndex, now));
-            var raised = entry.Configuration!.At(last.Levels.And(Restarts)).From(start, next.AwaitedVoters);
-            entry = entry with { Kind = EntryKind.LibraryLevel, Configuration = raised };
-        }
-
+        var start = new PositionBase(entry.Index, numbering.First(last, ledger.Log.LastIndex, now));
+        var raised = entry.Configuration!.At(last.Levels.And(Restarts)).From(start, next.AwaitedVoters);
+        entry = entry with { Kind = EntryKind.LibraryLevel, Configuration = raised };
         return
         [
             new RecoveryForced(entry.Configuration!, note),

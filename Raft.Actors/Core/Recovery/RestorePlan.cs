@@ -40,12 +40,11 @@ internal sealed record RestorePlan(
     /// <param name="next">The members of the new cluster.</param>
     /// <param name="now">The time of day.</param>
     /// <param name="onWrongClock">Is told why the clock is evidently wrong. It throws to refuse the restore.</param>
-    /// <param name="label">A time that the operator gives all nodes of this restore, or null.</param>
     /// <param name="numbering">Chooses the first position.</param>
     /// <exception cref="InvalidDataException">The node could not start with the result.</exception>
     public static RestorePlan Of(
         string group, LedgerSnapshot backup, NodeBootstrapped disk, NewMembers next, DateTimeOffset now,
-        Action<string> onWrongClock, DateTimeOffset? label = null, Numbering numbering = default)
+        Action<string> onWrongClock, Numbering numbering = default)
     {
         var (header, saved) = (backup.Snapshot, backup.Snapshot.Configuration);
         var shard = ShardPlace.Of(group, backup.Shards);
@@ -61,13 +60,12 @@ internal sealed record RestorePlan(
         if (numbering.ClockProblem(saved, now) is { } clock)
             onWrongClock(clock);
         // A member without the operator's least position must not lead the one that has it.
-        var mark = (header.Index << 32) ^ header.Checksum ^ SecondsOf(label ?? PositionBase.FirstDay) ^ numbering.Least
+        var mark = (header.Index << 32) ^ header.Checksum ^ numbering.Least
             ^ (long)FieldHash.Sum(next.Members, member => FieldHash.Empty.And(member.Node.Value).Value);
         var configuration = ClusterConfiguration
             .Of(next.Members.Select(one => one with { Incarnation = 0, Levels = default }))
             .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
-            .At(saved.Levels.And(new(0, next.AwaitedVoters > 0 ? FeatureLevel.Restarts : 0))
-                .And(new(0, IsUpgraded(saved) ? FeatureLevel.Jumps : 0)))
+            .At(saved.Levels.And(new(0, FeatureLevel.Jumps)))
             .From(saved.Base, next.AwaitedVoters);
         var jump = numbering.First(configuration, header.Index, now);
         configuration = configuration.From(saved.Base with { Jump = jump }, next.AwaitedVoters);
@@ -130,13 +128,6 @@ internal sealed record RestorePlan(
         var header = Snapshot.Snapshot with { SizeBytes = length, Checksum = checksum };
         return Snapshot with { Snapshot = header, ImageNumber = small.IsEmpty ? number : 0, Image = small };
     }
-
-    /// <summary>
-    /// Whether all members of a backup had a version that jumps whenever it leads first. Then the restored log keeps
-    /// earlier versions out. Otherwise they must be able to start: the application may be older than this tool.
-    /// </summary>
-    private static bool IsUpgraded(ClusterConfiguration saved) =>
-        !saved.Members.IsEmpty && saved.Members.Values.All(member => member.LibraryLevel >= FeatureLevel.Jumps);
 
     private static long SecondsOf(DateTimeOffset time) => (long)(time - PositionBase.FirstDay).TotalSeconds;
 }

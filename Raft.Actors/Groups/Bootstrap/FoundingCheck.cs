@@ -138,7 +138,7 @@ internal sealed class FoundingCheck(
     {
         null => $"{node} does not respond for the group {group.Name}, and may have its data. Check that it runs a "
             + "release with that group, that it can be reached, and that it has the same raft.secret.",
-        { Founding: null } => $"{node} runs a version of RaftAkka before 0.6.0. Upgrade it first.",
+        { Founding: null } => $"{node} runs a version of RaftAkka before 0.8.0. Upgrade it first.",
         { Node: var name } when name != (node.Name ?? name) =>
             $"The node at {node.Address} is {name}, and not {node.Name}. Correct raft.node or raft.members.",
         { Founding.ClusterId: var id } when id != group.ClusterId =>

@@ -162,7 +162,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// The folder is not empty or cannot be read, or the settings do not say which members to expect.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, bool alone = false) =>
-        Restore(backup, NewMembers.Of(settings, VotersFor(backup), backup.Configuration, alone), null);
+        Restore(backup, NewMembers.Of(settings, VotersFor(backup), backup.Configuration, alone));
 
     /// <summary>Restores a backup with the given members, in place of those that the settings expect.</summary>
     /// <param name="backup">The backup.</param>
@@ -172,22 +172,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// autopilot, and is not its founder.
     /// </exception>
     public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members) =>
-        Restore(backup, NewMembers.Named(members, VotersFor(backup)), null);
-
-    /// <summary>
-    /// Restores a backup with the given members and a time. Prefer the overload without a time, which reads the clock
-    /// itself.
-    /// </summary>
-    /// <param name="backup">The backup.</param>
-    /// <param name="members">The members of the new cluster. Name the same ones wherever you restore.</param>
-    /// <param name="time">A time. Restored nodes with different ones ignore each other.</param>
-    /// <exception cref="InvalidDataException">
-    /// The folder is not empty or cannot be read, or this node is not among the members. Or the only member has
-    /// autopilot, and is not its founder.
-    /// </exception>
-    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-    public Task<JournalReport> Restore(Backup backup, IReadOnlyList<Member> members, DateTimeOffset time) =>
-        Restore(backup, NewMembers.Named(members, VotersFor(backup)), time);
+        Restore(backup, NewMembers.Named(members, VotersFor(backup)));
 
     /// <summary>The record of a new disk for a node, without members.</summary>
     internal static NodeBootstrapped NewDisk(NodeSettings node) =>
@@ -242,11 +227,11 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     internal async Task<int> CountOf(string set) =>
         await new StoredShardCount(system, settings, set).Read().ConfigureAwait(false) ?? 0;
 
-    private async Task<JournalReport> Restore(Backup backup, NewMembers members, DateTimeOffset? label)
+    private async Task<JournalReport> Restore(Backup backup, NewMembers members)
     {
         // A program may restore a shard's backup under any name, to look at it. Then it is no part of a set.
         var record = backup.Group == group ? backup.Snapshot : backup.Snapshot with { Shards = 0 };
-        var plan = RestorePlan.Of(group, record, NewDisk(settings), members, DateTimeOffset.UtcNow, WarnOfClock, label);
+        var plan = RestorePlan.Of(group, record, NewDisk(settings), members, DateTimeOffset.UtcNow, WarnOfClock);
         var report = await Restore(plan, backup.CopyImageTo).ConfigureAwait(false);
         system.Log.Info(
             "Restored {0} of group {1} in {2}, with the members {3}. At {4}, its indexes continue from {5}",

@@ -31,6 +31,7 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     {
         Hashed = this,
         IsBuiltIn = true,
+        FloorLevel = JournalOperation.Expect.Level,
         StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
         Configure = members => _members = members,
         Scrub = Scrub,
@@ -46,21 +47,6 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
     public bool MayGrow(ReadOnlyMemory<byte> command) => JournalCommand.MayGrow(command);
 
     public int LevelOf(ReadOnlyMemory<byte> command) => JournalCommand.LevelOf(command);
-
-    /// <remarks>
-    /// Only a restore and a forgotten id need guards, so other journals can still go back to 0.4.0. Below the level a
-    /// guard stops nothing, and one silent member keeps the level from rising. So the command of an actor from before
-    /// the restore requires it. An actor's Forget is fenced as soon as all members can do that.
-    /// </remarks>
-    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
-    {
-        if (JournalCommand.KindOf(command) == CommandKind.Forgets
-            && JournalCommand.Read(command)?.Exists(one => one is JournalOperation.Expect) == true)
-            return new(JournalOperation.Expect.Level);
-        var start = Math.Max(JournalLives.EpochStartOf(_members), _members.Base.Jump);
-        return start == 0 ? default : new(JournalLives.Level, !JournalLives.AreOn(logLevel, _members)
-            && JournalCommand.Read(command)?.OfType<JournalOperation.Guard>().Any(one => one.KnownAt < start) == true);
-    }
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {

@@ -14,7 +14,6 @@ public sealed class Backup : IDisposable
     private const string Manifest = "LS";
     private const string Label = "backup", OfGroup = "backup-of-";
     private const int MostRecordBytes = 64 << 20;
-    private const long MostImageBytesOfFirstFormat = 256L << 20;
 
     private static readonly byte[] FirstLine = "raft backup 2\n"u8.ToArray();
     private static readonly byte[] OldFirstLine = "raft backup 1\n"u8.ToArray();
@@ -62,9 +61,6 @@ public sealed class Backup : IDisposable
 
     internal Stream Image { get; }
 
-    /// <summary>Whether the first format can have the image: it needs all of it in memory.</summary>
-    internal bool FitsFirstFormat => Image.Length <= MostImageBytesOfFirstFormat;
-
     /// <summary>Returns this backup, if its image is whole.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     internal Backup Checked()
@@ -97,18 +93,6 @@ public sealed class Backup : IDisposable
     {
         Image.Position = 0;
         Image.CopyTo(target);
-    }
-
-    /// <summary>Writes the backup in the first format, which every version can restore.</summary>
-    internal async Task WriteFirstFormatTo(Stream target, Action<long> begins, CancellationToken cancel)
-    {
-        var image = new byte[Image.Length];
-        Image.Position = 0;
-        await Image.ReadExactlyAsync(image, cancel).ConfigureAwait(false);
-        var record = RaftCodec.Encode(Snapshot with { Image = image });
-        begins(OldFirstLine.Length + record.Length);
-        await target.WriteAsync(OldFirstLine, cancel).ConfigureAwait(false);
-        await target.WriteAsync(record, cancel).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -87,11 +87,11 @@ internal sealed class ClientGateway(GatewaySetup setup) : UntypedActor, IWithTim
         {
             case Submit submit: Route.Accept(submit, now); break;
             case ClientReturn answer:
-                Route.AnsweredBy(Sender, answer.ReadsBatches);
+                Route.AnsweredBy(Sender);
                 Route.Calls.Receive(answer, Sender, now);
                 break;
             case ReturnBatch batch:
-                Route.AnsweredBy(Sender, readsBatches: true);
+                Route.AnsweredBy(Sender);
                 foreach (var answer in batch.Returns)
                     Route.Calls.Receive(answer, Sender, now);
                 break;

@@ -9,9 +9,6 @@ internal interface IDeclaredRelease
     /// <summary>Whether the group is known to have accepted it. A process without a replica has to ask.</summary>
     bool IsDeclared { get; set; }
 
-    /// <summary>What to add to a refusal, because an older library may be its cause; or null.</summary>
-    string? NeedsLibrary { get; }
-
     /// <summary>Why the leader has refused the last declaration of this process's client, or null.</summary>
     string? Refusal { get; set; }
 }

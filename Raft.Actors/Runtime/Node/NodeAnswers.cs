@@ -58,9 +58,8 @@ internal sealed class NodeAnswers
             return;
         }
 
-        var version = who.IsRemote() ? CallerVersion.Of(call) : CallerVersion.Present;
-        var numbered = new ClientReturn(call.Call, CallerVersion.Translate(answer, version)) { ReadsBatches = true };
-        if ((who.IsRemote() ? version : call.Version) >= CallerVersion.Shared && numbered.PayloadBytes() is { } bytes)
+        var numbered = new ClientReturn(call.Call, answer) { ReadsBatches = true };
+        if (numbered.PayloadBytes() is { } bytes)
             _shared.Add(who, numbered, bytes);
         else
             who.Tell(numbered, _node);

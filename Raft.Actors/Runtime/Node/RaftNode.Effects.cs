@@ -83,12 +83,6 @@ internal sealed partial class RaftNode : INodeEffects, IMarkSharing
         }
 
         sender.Forwarded();
-        if (!CallerVersion.MayForwardInBatch(call, _driver.Role.Replica.Levels.Of(leader).Machine))
-        {
-            _setup.Peers.Send(leader, call, answerTo);
-            return;
-        }
-
         // More calls may wait in the mailbox, before this message.
         if (_forwarded.IsEmpty)
             Self.Tell(SendShared.Instance);

@@ -245,7 +245,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         }
 
         _driver.Gate.Dropped.Accepted(envelope.From);
-        _bundles.Heard(Sender, envelope);
+        _bundles.Heard(Sender);
         _waits.Received(envelope.Message);
         _driver.Receive(Received.Of(envelope, Sender));
     }
@@ -259,7 +259,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void Receive(CallBatch batch)
     {
         foreach (var call in batch.Calls)
-            Receive(CallerVersion.InBatch(call));
+            Receive(call);
     }
 
     private void ExpireAnswers()

@@ -61,25 +61,6 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         return new StoreQueries(_store).Answer(query);
     }
 
-    /// <inheritdoc/>
-    /// <remarks>
-    /// A client's first transaction or lease after an upgrade takes the level of the budget, and the next one that of
-    /// the marks. What the leader writes by itself takes one only if it must, because a level prevents a downgrade.
-    /// </remarks>
-    public LevelRequest RequestLevel(ReadOnlyMemory<byte> command, int logLevel)
-    {
-        if (logLevel >= StoreLimits.SinceLevel)
-            return logLevel < StoreLimits.LevelOfMarks && KeyValueCodec.IsLater(command)
-                && !KeyValueCodec.EndsLeases(command) ? new(StoreLimits.LevelOfMarks) : default;
-        if (!KeyValueCodec.IsLater(command))
-            return !_store.HasHistory ? default
-                : _store.IsOnDisk ? new(StoreLimits.SinceLevel)
-                : logLevel < StoreLimits.LevelOfDisks ? new(StoreLimits.LevelOfDisks)    // another node may be on disk
-                : default;
-        var isRequired = StoreCommands.NeedsBudget(_store, KeyValueCodec.DecodeCommand(command, out _));
-        return isRequired || !KeyValueCodec.EndsLeases(command) ? new(StoreLimits.SinceLevel, isRequired) : default;
-    }
-
     /// <summary>Captures all items. This is fast, and any thread may call it.</summary>
     /// <exception cref="IOException">A large image is replacing the store on the disk.</exception>
     public KeyValueImage Capture()
@@ -110,6 +91,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
     {
         Hashed = this,
         IsBuiltIn = true,
+        FloorLevel = StoreLimits.LevelOfMarks,
         BeginEpoch = BeginEpoch,
         Scrub = Scrub,
         Shrink = () => _store.Shrink(),

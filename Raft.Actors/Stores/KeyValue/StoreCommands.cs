@@ -39,31 +39,6 @@ internal readonly struct StoreCommands(VersionedStore store, Moment at, StoreLim
     }
 
     /// <summary>
-    /// Whether a command would now get another result with the budget than without it. A node of 0.1.0 would stop at
-    /// such a command, or cut its result. Nothing is changed.
-    /// </summary>
-    public static bool NeedsBudget(VersionedStore store, KeyValueCommand? command) => command switch
-    {
-        KeyValueCommand.Execute run => NeedsBudget(store, run.Transaction),
-        KeyValueCommand.Grant => store.Leases.Count >= StoreLimits.MaxLeases,
-        KeyValueCommand.Revoke revoke =>
-            store.Leases.Find(revoke.Lease) is { } lease && store.MemoryOf(lease) > StoreLimits.MaxChangedBytes,
-        // The leader writes this command when the first lease has ended, which is after the last command.
-        KeyValueCommand.EndLeases => store.Leases.EndedAt(Math.Max(store.Leases.ClockMs, store.Leases.FirstEndMs ?? 0))
-            .Take((int)StoreLimits.MaxVisitedKeys / KeysOfALease)
-            .Any(lease => store.MemoryOf(lease) > StoreLimits.MaxChangedBytes),
-        _ => false,
-    };
-
-    private static bool NeedsBudget(VersionedStore store, Transaction transaction)
-    {
-        var plan = new TransactionPlan(
-            store, Moment.OfQuery, StoreLimits.Present, Budget.OfTransaction(StoreLimits.Present), store.Compacted);
-        return TransactionRules.ProblemOf(transaction) is null && (plan.Plan(transaction)
-            is StoreProblem.TooManyOperations or > StoreProblem.InvalidRequest || plan.HasLargeRead);
-    }
-
-    /// <summary>
     /// What quotas see of a command before it begins: of a write of one key, without its condition, and of a
     /// transaction below level 4. From that level on they see the real changes of a transaction.
     /// </summary>

@@ -24,7 +24,6 @@ internal readonly struct StoreQueries(VersionedStore store)
             KeyValueQuery.PinnedPage page => Pinned(page),
             KeyValueQuery.Unpin unpin => Unpin(unpin.Read),
             KeyValueQuery.Transact read => Transact(read.Transaction),
-            KeyValueQuery.Lease lease => LeaseOf(lease.Id, withKeys: true),
             KeyValueQuery.LeaseTime lease => LeaseOf(lease.Id, lease.WithKeys) switch
             {
                 KeyValueAnswer.Leased found =>
@@ -44,7 +43,7 @@ internal readonly struct StoreQueries(VersionedStore store)
     private KeyValueAnswer.Rejected Rejected(StoreProblem problem) =>
         new(problem, problem == StoreProblem.Compacted ? store.OldestReadable : store.Revision);
 
-    /// <summary>A page for a client of 0.1.0, which goes on after the last item.</summary>
+    /// <summary>A page for a caller that goes on after the last item.</summary>
     private KeyValueAnswer.Ranged Range(RangeRead read)
     {
         var page = Page(new KeyValueQuery.Page(read, WithCount: true), needsItem: true);

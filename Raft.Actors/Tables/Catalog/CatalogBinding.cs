@@ -81,7 +81,6 @@ internal sealed class CatalogBinding
             differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : (catalog, false);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
-        AddsChangedTypes = Fit == TableFit.Undeclared && Declared.HasChangedTypes && !catalog.HasChangedTypes;
         Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
         foreach (var table in catalog.Tables)
             _byId[table.Id] = _tables[table.Name] = BoundTable.Of(catalog, table, schema.Root);
@@ -113,9 +112,6 @@ internal sealed class CatalogBinding
     public bool HasTooManyFacts { get; }
 
     public TableFit Fit { get; }
-
-    /// <summary>Whether the additions of this release are the first that version 0.7.0 cannot read.</summary>
-    public bool AddsChangedTypes { get; }
 
     /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
     public string? Mismatch { get; }

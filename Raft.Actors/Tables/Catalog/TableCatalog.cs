@@ -36,10 +36,6 @@ internal sealed record TableCatalog(
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
 
-    /// <summary>Whether it has a migration or a widening, which version 0.7.0 cannot read.</summary>
-    public bool HasChangedTypes =>
-        Steps.Any(step => step.Kind == StepKind.Migrate) || Root.Flatten().Any(part => part.FormerTypes != 0);
-
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
     public static TableCatalog Read(ReadOnlyMemory<byte> bytes)

@@ -35,8 +35,6 @@ internal sealed class ResultDraft(
         }
 
         tables.Rows.ThrowIfDiskFailed();
-        if (result.Rows.Length > 0 && tables.Binding != tables.Before.Binding && tables.Catalog.HasChangedTypes)
-            leader.NeedsLevel(FeatureLevel.Migrations);
         if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSameOnAllNodes)
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
         if (leader.BatchUtcMs is { } utcMs)

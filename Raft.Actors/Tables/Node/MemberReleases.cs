@@ -54,10 +54,7 @@ internal sealed class MemberReleases(INodeState node, TableEngine tables)
     /// <summary>Whether a member has replied to this leader.</summary>
     public bool HasReplied(NodeId member) => Of(member)?.Report is not null;
 
-    /// <summary>Whether a member whose release fits has replied without its names.</summary>
-    public bool IsSilent(NodeId member) => Of(member) is { StepsHash: not 0, Report: [] };
-
-    /// <summary>The names that a member knows; null if it has not said so, like one before 0.8.0.</summary>
+    /// <summary>The names that a member knows; null if it has not said so.</summary>
     public KnownNames? NamesOf(NodeId member)
     {
         if (Of(member) is not { Report: { } report } heard || KnownNames.SumIn(report) is not { } sum)

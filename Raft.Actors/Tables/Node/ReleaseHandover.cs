@@ -78,12 +78,10 @@ internal sealed class ReleaseHandover(INodeState node, MemberReleases releases)
     }
 
     /// <inheritdoc cref="Replica.KnowsAsMuch"/>
-    /// <remarks>A member before 0.8.0 reports no names, and never hands the lead back.</remarks>
-    public bool KnowsAsMuch(NodeId member) => releases.IsSilent(member) || Includes(member);
+    public bool KnowsAsMuch(NodeId member) => releases.NamesOf(member)?.Includes(releases.Own) == true;
 
-    private bool Includes(NodeId member) => releases.NamesOf(member)?.Includes(releases.Own) == true;
-
-    private bool KnowsMore(NodeId member) => Includes(member) && releases.NamesOf(member)!.Count > releases.Own.Count;
+    private bool KnowsMore(NodeId member) =>
+        KnowsAsMuch(member) && releases.NamesOf(member)!.Count > releases.Own.Count;
 
     private bool HasPriority(NodeId peer) =>
         node.Ledger.Configuration is var members && members.Voters.Contains(peer) && members.Members[peer].Priority > 0;

@@ -19,8 +19,6 @@ internal sealed class TableWatch(
     INodeState node, INodeThread thread, TableEngine tables, IImageStore images, TurnObserver observer,
     Action<ClientCall, ICaller> submit) : IResultDuties, ICaller
 {
-    private const string UpgradeFirst = "Roll back, and upgrade the library in a release of its own";
-
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly MemberReleases _releases = new(node, tables);
@@ -44,7 +42,7 @@ internal sealed class TableWatch(
     public bool MayWork => tables.Fit == TableFit.Fits;
 
     public Blockers Blockers => !HasCatalog ? Blockers.None
-        : tables.Fit == TableFit.Incompatible || AwaitsLibrary ? Blockers.Incompatible
+        : tables.Fit == TableFit.Incompatible ? Blockers.Incompatible
         : tables.Fit == TableFit.Undeclared ? Blockers.Undeclared
         : Blockers.None;
 
@@ -52,7 +50,6 @@ internal sealed class TableWatch(
         !HasCatalog ? []
         : tables.Mismatch is { } why
             ? tables.Symptoms.Prepend(new(ProblemCode.TablesIncompatible, node.Settings.Node, Sentence(why)))
-        : AwaitsLibrary ? tables.Symptoms.Prepend(OldLibrary)
         : node.Role is Leader && _room.WhyPaused is { } full ? tables.Symptoms.Concat(tables.Paused(full))
         : tables.Symptoms;
 
@@ -61,27 +58,6 @@ internal sealed class TableWatch(
     private TrialWatch Trials => field ??= new(node, thread, tables, _room);
 
     private Replica Replica => node.Role.Replica;
-
-    /// <summary>Whether the release has a migration or a widening that a member's library could not follow.</summary>
-    private bool AwaitsLibrary =>
-        tables.NeedsLibrary is not null && HasOldLibrary && !tables.Binding.Catalog.HasChangedTypes;
-
-    private bool HasOldLibrary => WithOldLibrary.Any();
-
-    // A follower hears only from its leader, which records the levels of the others in the configuration.
-    private IEnumerable<NodeId> WithOldLibrary =>
-        from member in node.Ledger.Configuration.Members.Values
-        let isHeard = node.Role is Leader || member.Node == Replica.Leader || member.Node == node.Settings.Node
-        where (isHeard ? Replica.Levels.Of(member.Node) : member.Levels).Library is > 0 and < FeatureLevel.Migrations
-        select member.Node;
-
-    private Symptom OldLibrary => new(
-        ProblemCode.TablesIncompatible, node.Settings.Node,
-        $"The group refuses this node's release, because {tables.NeedsLibrary}. An earlier version runs on "
-        + $"{string.Join(", ", WithOldLibrary)}.")
-    {
-        Advice = $"No data has changed. {UpgradeFirst}.",
-    };
 
     // An earlier catalog says nothing about a release: it may be from before an activation that the release needs.
     private bool HasCatalog =>
@@ -100,12 +76,6 @@ internal sealed class TableWatch(
             return new CommandAnswer.NotCommitted("the leader has not applied its log yet");
         if (tables.Mismatch is { } why && TableMessages.ReadRequest(command) is not (TableRequestKind.Declare, _))
             return new CommandAnswer.NotCommitted($"the release of the leader would misread the tables: {why}");
-        if (AwaitsLibrary && TableMessages.ReadRequest(command) is null)
-            return new CommandAnswer.NotCommitted($"the leader cannot use its release, because {tables.NeedsLibrary}");
-        // The members are checked with the level. A shard can also move to any other host of its set.
-        if (TableMessages.ReadRequest(command) is (TableRequestKind.UpgradeFormat, _)
-            && Replica.Levels.HostsBehind(new(0, FeatureLevel.FormerRows)).ToList() is [_, ..] hosts)
-            return CommandAnswer.NeedsUpgrade.Of(hosts);
         var order = ActivationRequest.Read(command) is { } read && read.Version > tables.Versions.Active
             ? read
             : default;
@@ -129,9 +99,7 @@ internal sealed class TableWatch(
 
     public StartTransfer? TurnEnded()
     {
-        // A leader that cannot declare its release runs no command, so it must give way like an incompatible one.
-        var isBlocked = AwaitsLibrary;
-        Report = HasCatalog && tables.Fit != TableFit.Incompatible && !isBlocked ? tables.StepsHash : 0;
+        Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
         _audit.TurnEnded();
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
@@ -141,12 +109,7 @@ internal sealed class TableWatch(
             return null;
         if (tables.Mismatch is { } why)
             return HandOver(why);
-        if (isBlocked && _warned != tables.NeedsLibrary)
-            observer.Warns(
-                $"The group refuses this release, because {_warned = tables.NeedsLibrary}. {UpgradeFirst}", null);
-        if (isBlocked && Handover.FromIncompatible() is { } giving)
-            return giving;
-        if (!isBlocked && tables.Warning is { } warning && _warned != warning)
+        if (tables.Warning is { } warning && _warned != warning)
             observer.Warns(_warned = warning, null);
         if (!_hasWarnedOfFacts && (_hasWarnedOfFacts = tables.Binding.HasTooManyFacts))
             observer.Warns(CatalogFacts.TooMany, null);
@@ -193,8 +156,7 @@ internal sealed class TableWatch(
                 [node.Settings.Node])
             : new(
                 $"{string.Join(", ", others)} has not shown that it runs a release with the leader's steps and "
-                + "indexes: finish the rollout first, and let new members catch up"
-                + (tables.NeedsLibrary is { } library && HasOldLibrary ? $". Also, {library}" : ""), others);
+                + "indexes: finish the rollout first, and let new members catch up", others);
 
     /// <summary>A restored node that has yet to begin its history has no entries to replay.</summary>
     private void WarnIfRestored()

@@ -26,7 +26,7 @@ internal enum ResultOutcome : byte
 /// <param name="Outcome">The outcome.</param>
 /// <param name="Reply">The reply; or the name of the leader that needs an upgrade.</param>
 /// <param name="Rows">
-/// The rows to write and to delete. From <see cref="FeatureLevel.FormerRows"/> on, each says what it replaces.
+/// The rows to write and to delete. Each says what it replaces, except in the older format.
 /// </param>
 internal sealed record TableResult(
     MachineEntry Cause, long Previous, ResultOutcome Outcome, ReadOnlyMemory<byte> Reply, Row[] Rows)
@@ -40,7 +40,7 @@ internal sealed record TableResult(
     /// </summary>
     public const int SharedBytes = 1024;
 
-    // The bits of a row's kind. Version 0.7.0 knows only the first.
+    // The bits of a row's kind. The older format has only the first.
     private const byte Deleted = 1, HasFormer = 2;
 
     public CommandFailedException? Failure => Outcome == ResultOutcome.Committed ? null
@@ -85,18 +85,17 @@ internal sealed record TableResult(
             + "skipped: give the node an empty data folder and add it again, or restore a backup");
     }
 
-    /// <param name="withFormerRows">Whether all rows know what they replace, and all members can read that.</param>
-    public ReadOnlyMemory<byte> Write(bool withFormerRows)
+    public ReadOnlyMemory<byte> Write()
     {
         var to = new CompactWriter(Reply.Length + Rows.Sum(SizeOf) + 64).Raw(ResultFrame.Mark)
             .Blob(Cause.Write().Span).Number(Previous).Byte((byte)Outcome).Blob(Reply.Span).Number(Rows.Length);
         foreach (var row in Rows)
         {
             to.Byte(row.Table.Number).Blob(row.Name.Span).Number(row.Number)
-                .Byte((byte)((row.IsDeleted ? Deleted : 0) | (withFormerRows ? HasFormer : 0)));
+                .Byte((byte)((row.IsDeleted ? Deleted : 0) | (row.Former.IsKnown ? HasFormer : 0)));
             if (!row.IsDeleted)
                 to.Blob(row.Value.Span);
-            if (withFormerRows)
+            if (row.Former.IsKnown)
                 row.Former.WriteTo(to);
         }
 

@@ -18,11 +18,10 @@ internal enum TableRequestKind : byte
     /// <summary>A chore that only erases.</summary>
     CleanUp = 4,
 
-    /// <summary>A <see cref="CorrectionOrder"/> follows. A leader of version 0.7.0 needs an upgrade for it.</summary>
+    /// <summary>A <see cref="CorrectionOrder"/> follows.</summary>
     Correct = 5,
 
-    /// <summary>Raises the log to the newest format, which version 0.7.0 cannot read.</summary>
-    UpgradeFormat = 6,
+    // 6 is used up: version 0.8.0 sends it to raise the log's level.
 
     /// <summary>Has all members run a <see cref="RowAudit"/>.</summary>
     Audit = 7,

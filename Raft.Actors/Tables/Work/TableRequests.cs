@@ -46,9 +46,6 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 var corrector = new Corrector(release, tables, CorrectionOrder.Read(body), Leader?.History, clockMs);
                 Reply = corrector.Run();
                 return corrector.Name;
-            case (TableRequestKind.UpgradeFormat, _):
-                Leader?.NeedsLevel(FeatureLevel.FormerRows);
-                return "the format is upgraded";
             case (TableRequestKind.Audit, _):
                 return RowAudit.Name;
             default:

@@ -18,11 +18,9 @@ internal static class AdminRequests
     /// <summary>Returns the entry that the log gets for an order.</summary>
     public static MachineEntry Judge(MachineEntry order, ILeaderInputs? leader)
     {
-        if (leader is not { Records: true })
-            return new(EntryCause.Client, TypedBytes.Failure("this needs RaftAkka 0.5.0 or later on all members"));
         if (order.Cause == EntryCause.Dismiss)
             return order with { Command = default };
-        return leader.UtcMs() is { } agreedMs
+        return leader?.UtcMs() is { } agreedMs
             ? order with { Command = default, Stamp = new(agreedMs, default) }
             : new(EntryCause.Deferred, TypedBytes.Failure(HandlerScope.NoTime));
     }

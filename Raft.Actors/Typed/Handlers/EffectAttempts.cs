@@ -17,10 +17,10 @@ internal readonly record struct EffectProgress(long Attempts, bool IsRunning, st
 internal sealed class EffectAttempts
 {
     /// <summary>
-    /// The first bytes of the queries and of their answers. No frame of <see cref="TypedBytes"/> has them. Version
-    /// 0.4.0 knows only the old one, whose answer has no pauses.
+    /// The first bytes of the queries and of their answers. No frame of <see cref="TypedBytes"/> has them. 0xEF is used
+    /// up.
     /// </summary>
-    private const byte ProgressMark = 0xEE, FailingMark = 0xED, OldMark = 0xEF;
+    private const byte ProgressMark = 0xEE, FailingMark = 0xED;
 
     private const int MaxErrorLength = 2000, MaxFailing = 1000;
 
@@ -33,27 +33,24 @@ internal sealed class EffectAttempts
     /// <summary>Whether <c>raft.hold-effects</c> prevents all attempts.</summary>
     public bool IsHeld { get; set; }
 
-    public static bool IsQuery(ReadOnlyMemory<byte> query) =>
-        query.Span is [ProgressMark or FailingMark or OldMark, ..];
+    public static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [ProgressMark or FailingMark, ..];
 
-    public static ReadOnlyMemory<byte> QueryFor(IEnumerable<EffectId> ids, bool isOld = false) => ids.Aggregate(
-        new CompactWriter().Byte(isOld ? OldMark : ProgressMark), (to, id) => to.Number(id.Index).Number(id.Number))
-        .Written;
+    public static ReadOnlyMemory<byte> QueryFor(IEnumerable<EffectId> ids) => ids.Aggregate(
+        new CompactWriter().Byte(ProgressMark), (to, id) => to.Number(id.Index).Number(id.Number)).Written;
 
     /// <summary>Asks for a part of the effects whose last attempt has failed, the oldest first.</summary>
     public static ReadOnlyMemory<byte> QueryForFailing(long from, int count) =>
         new CompactWriter().Byte(FailingMark).Number(from).Number(count).Written;
 
-    /// <summary>The progress of each effect of a query; null if a version without this query has answered.</summary>
+    /// <summary>The progress of each effect of a query; null for any other answer.</summary>
     public static List<EffectProgress>? Read(ReadOnlyMemory<byte> answer)
     {
-        if (answer.Span is not [(ProgressMark or OldMark) and var mark, ..])
+        if (answer.Span is not [ProgressMark, ..])
             return null;
         var (from, all) = (new CompactReader(answer[1..]), new List<EffectProgress>());
         while (from is { Complete: false, Broken: false })
             all.Add(new(
-                from.Number(), from.Flag(), from.Text() is { Length: > 0 } error ? error : null,
-                mark == OldMark ? 0 : from.Number()));
+                from.Number(), from.Flag(), from.Text() is { Length: > 0 } error ? error : null, from.Number()));
         return all;
     }
 
@@ -102,8 +99,7 @@ internal sealed class EffectAttempts
             var ((attempts, isRunning, error, pauseMs), atMs) = _effects.GetValueOrDefault(id);
             error = error?.Length > MaxErrorLength ? $"{error[..MaxErrorLength]}…" : error;
             to.Number(attempts).Flag(isRunning).Blob(System.Text.Encoding.UTF8.GetBytes(error ?? ""));
-            if (query.Span[0] != OldMark)
-                to.Number(Math.Clamp(atMs + pauseMs - nowMs, 0, pauseMs));
+            to.Number(Math.Clamp(atMs + pauseMs - nowMs, 0, pauseMs));
         }
 
         return to.Written;

@@ -75,11 +75,7 @@ internal sealed class BootstrapVerb : ClientVerb
     /// <summary>Completes the command at the end of a refusal, so that it reaches the same cluster.</summary>
     private HttpAnswer WithOptions(ParseResult line, HttpAnswer refusal)
     {
-        // A node of 0.6.0 gives neither a reason nor a command, so only its text tells.
-        var hasCommand = refusal.Problem.Reason is null
-            ? refusal.Problem.Detail.Contains(FoundingCheck.OrderForSome, StringComparison.Ordinal)
-            : refusal.Problem.Command is not null;
-        if (!hasCommand)
+        if (refusal.Problem.Command is null)
             return refusal;
         var options = (GivenNodes(line) is { } nodes ? $" --nodes {nodes}" : "") + GivenAccess(line);
         return refusal with { Problem = refusal.Problem with { Detail = refusal.Problem.Detail + options } };

@@ -206,14 +206,8 @@ internal sealed class CorrectVerb : ClientVerb
         public HttpAnswer Answer => answer;
 
         /// <summary>The same for a request that changes nothing, whose outcome is therefore never unknown.</summary>
-        public HttpAnswer WithoutChanges => answer switch
-        {
-            { Status: HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed, IsForeign: true } => answer with
-            {
-                Problem = answer.Problem with { Detail = $"{Message}. Corrections need RaftAkka 0.8.0 or later" },
-            },
-            { Problem.Outcome: "unknown" } => answer with { Problem = answer.Problem with { Outcome = null } },
-            _ => answer,
-        };
+        public HttpAnswer WithoutChanges => answer.Problem.Outcome == "unknown"
+            ? answer with { Problem = answer.Problem with { Outcome = null } }
+            : answer;
     }
 }

@@ -173,7 +173,7 @@ internal sealed class StatusVerb : ClientVerb
     private static string[] Cells(NodeView node) => node.Status is { } status
         ? [
             status.Node, node.Address.Authority, status.Role, $"{status.Term}", status.Leader ?? "none",
-            $"{status.CommitIndex}", $"{status.AppliedIndex}", $"{status.LastIndex}", status.Version ?? "<0.2.0",
+            $"{status.CommitIndex}", $"{status.AppliedIndex}", $"{status.LastIndex}", status.Version ?? "-",
         ]
         : [node.Name ?? "-", node.Address.Authority, node.Error ?? "", "-", "-", "-", "-", "-", "-"];
 

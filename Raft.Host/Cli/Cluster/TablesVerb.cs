@@ -11,8 +11,6 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft tables</c>: the tables of a state machine, with their indexes and background work.</summary>
 internal sealed class TablesVerb : ClientVerb
 {
-    private const string TooOld = "a host seems to have an earlier version than 0.8.0: upgrade all nodes first";
-
     private readonly Option<string> _drop = new("--drop-index")
     {
         Description = "Drop an index that the running release does not declare",
@@ -25,11 +23,6 @@ internal sealed class TablesVerb : ClientVerb
         HelpName = "NAME",
     };
 
-    private readonly Option<bool> _upgrade = new("--upgrade-format")
-    {
-        Description = "Let a group or a whole set use the faster format of 0.8.0. It cannot go back to 0.7.0 then",
-    };
-
     public TablesVerb()
         : base(
             "tables",
@@ -40,7 +33,6 @@ internal sealed class TablesVerb : ClientVerb
     {
         Add(_drop);
         Add(_rebuild);
-        Add(_upgrade);
     }
 
     protected override bool IsForAnyGroup => true;
@@ -52,10 +44,6 @@ internal sealed class TablesVerb : ClientVerb
         var (drop, rebuild) = (line.GetValue(_drop), line.GetValue(_rebuild));
         if (drop is not null && rebuild is not null)
             throw new UsageException("give either --drop-index or --rebuild-index");
-        if (line.GetValue(_upgrade))
-            return (drop ?? rebuild) is null
-                ? await UpgradeFormat(line, cancel)
-                : throw new UsageException("give --upgrade-format without a change of an index");
         if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))
             return await ListShards(line, Set, cancel);
         using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
@@ -88,41 +76,6 @@ internal sealed class TablesVerb : ClientVerb
         }
 
         return code;
-    }
-
-    /// <summary>A shard with the new format ignores the request, so an interrupted run can be repeated.</summary>
-    private async Task<int> UpgradeFormat(ParseResult line, CancellationToken cancel)
-    {
-        var answer = Set is null ? await Upgrade(MachineGroup(line)) : await UpgradeShards(Set);
-        return Report(line, answer, output => output.WriteLine($"{EmbeddedName} uses the format of 0.8.0"));
-
-        async Task<HttpAnswer> Upgrade(ClusterClient group)
-        {
-            using (group)
-            {
-                var done = await group.Write(HttpMethod.Post, TablesApi.FormatRoute, null, null, cancel);
-                return done is { IsForeign: true, Status: HttpStatusCode.NotFound }
-                    ? done with { Problem = done.Problem with { Detail = $"{TooOld}. {done.Problem.Detail}" } }
-                    : done;
-            }
-        }
-
-        async Task<HttpAnswer> UpgradeShards(EmbeddedSet set)
-        {
-            using var hosts = Cluster(line);
-            var (progress, last) = (new ShardProgress(line, "upgraded", set.Count), default(HttpAnswer)!);
-            foreach (var shard in set.Shards)
-            {
-                progress.Report(shard.Index);
-                var (group, unknown) = await EmbeddedGroup.Find(hosts, set.Roots, shard.Group, cancel);
-                last = unknown ?? await Upgrade(MachineGroup(line, group));
-                var where = $"{shard.Index} of {set.Count} shards are done, and {shard.Group} is not";
-                if (!last.Ok)
-                    return last with { Problem = last.Problem with { Detail = $"{where}: {last.Problem.Detail}" } };
-            }
-
-            return last;
-        }
     }
 
     private static void Print(TablesBody listed, TextWriter output)

@@ -11,8 +11,7 @@ internal static class BackupFit
     /// <summary>The advice for the backup of an application, which may act on the world.</summary>
     public const string Drill = "a restored node runs the application's effects, leader services and scheduled "
         + "backups. In a drill, start it with --raft:drill=true (raft.drill = on in HOCON), or it repeats production's "
-        + "payments and fences out its jobs. That needs RaftAkka 0.7.0 in the application. Earlier versions have at "
-        + "most raft.hold-effects, which holds only effects";
+        + "payments and fences out its jobs";
 
     /// <summary>Why the node certainly cannot open the backup, or null. It prints what it cannot know.</summary>
     /// <exception cref="InvalidDataException">

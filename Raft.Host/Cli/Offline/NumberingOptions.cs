@@ -53,7 +53,7 @@ internal sealed class NumberingOptions
         if (!numbering.IsShort)
             yield break;
         if (first >= Numbering.ShortLimit)
-            yield return "the revisions have 15 digits or more, which clients in Lua round. upgrade.md, \"Large "
+            yield return "the revisions have 15 digits or more, which clients in Lua round. older-data.md, \"Large "
                 + "revisions\", says how to bring them down";
         else if (numbering.Least == 0)
             yield return "if an earlier version of this program has restored or recovered the cluster since this data "

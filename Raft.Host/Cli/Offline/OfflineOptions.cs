@@ -162,7 +162,7 @@ internal sealed class OfflineOptions
             Verb.WriteError(line, "before you start any node with an empty data folder, give all nodes "
                 + (plan.Store is null ? "\"founders\": \"none\" in the group's section" : "raft.founders = none")
                 + ". Otherwise autopilot's founder may create an empty group beside this one, whichever node you "
-                + "start first. Before RaftAkka 0.6.0, which has that setting, only a founder with data is safe");
+                + "start first");
         if (next is { Members.Count: 1, AwaitedVoters: 0 })
             return;
         if (plan.IsPlaced())

@@ -53,10 +53,6 @@ internal sealed record RestoreReport(StoppedNode Node, RestorePlan Plan)
         if (written > Plan.Now + UsualSkew || written < Plan.Now - UsualAge)
             yield return $"the file is from {Numbering.TextOf(written)}. Make sure that it is the right one, and that "
                 + "this machine's clock is right";
-        if (Node.Store is null && Plan.Snapshot.Snapshot.Configuration.LibraryLevel >= FeatureLevel.Jumps
-            && Plan.Backup.Snapshot.Configuration.LibraryLevel < FeatureLevel.Jumps)
-            yield return "the restored data needs every feature that the backup has used, and at least RaftAkka 0.5.0. "
-                + "For an application with an earlier version, use the raft command of that version";
         if ((Node.Store is null || Node.Raft.HasAutopilot) && Plan.Members is { Members.Count: 1, AwaitedVoters: 0 }
             && Plan.Backup.Snapshot.Configuration.Members.Count > 1)
             yield return "if this is a drill and the node uses Akka.Cluster, make it its own only seed node. With "

@@ -73,9 +73,10 @@ internal sealed class RestoreVerb : Verb
                 "--nodes is for running hosts. Only a restore on a stopped host has --config, --data, --members, "
                 + "--shards, --alone, --least-revision and --force");
         var isFolder = Directory.Exists(_backup.FileOf(line));
-        if (Path.Exists(_backup.FileOf(line)) && LabelOf(line) is not null)
-            WriteError(line, "--at does NOT change what a single file restores. To restore that time, name the folder "
-                + "of the log backup instead");
+        if (File.Exists(_backup.FileOf(line)) && line.GetValue(_at) is not null)
+            throw new UsageException(
+                "a single file has only one state, so --at does not apply to it. To restore another moment, name the "
+                + "folder of the log backup. To restore this file, leave --at out");
         var made = isFolder ? await RollForward(line, cancel) : null;
         return isFolder && made is null ? ExitCode.Interrupted : await _backup.With(
             line, (backup, progress) => Restore(line, backup, progress),
@@ -250,7 +251,7 @@ internal sealed class RestoreVerb : Verb
             : NewMembers.Of(node.Raft, expected, record.Snapshot.Configuration, line.GetValue(_alone));
         return RestorePlan.Of(
             group, record, OfflineNode.NewDisk(node.Raft), members, DateTimeOffset.UtcNow,
-            clock => _numbering.RefuseClock(line, clock), LabelOf(line), _numbering.Of(line, node));
+            clock => _numbering.RefuseClock(line, clock), _numbering.Of(line, node));
     }
 
     private void Print(ParseResult line, RestoreReport report)
@@ -276,20 +277,5 @@ internal sealed class RestoreVerb : Verb
         else
             OfflineOptions.PrintNextSteps(line, report.Node, members);
         return ExitCode.Done;
-    }
-
-    /// <summary>With a file, <c>--at</c> only labels the restore: nodes with other labels ignore each other.</summary>
-    private DateTimeOffset? LabelOf(ParseResult line)
-    {
-        if (line.GetValue(_at) is not { } text || Directory.Exists(_backup.FileOf(line)))
-            return null;
-        const DateTimeStyles utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-        if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, utc, out var time))
-            throw new UsageException(
-                $"--at {text}: must be a time in UTC, such as 2026-02-02T11:30:00. To choose a moment, name the folder "
-                + "of the log backup");
-        return time.Year < 2026 || time > DateTimeOffset.UtcNow.AddDays(1)
-            ? throw new UsageException($"--at {text}: must be the time of this restore")
-            : time;
     }
 }

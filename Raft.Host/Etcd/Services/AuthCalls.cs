@@ -79,9 +79,7 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
         var password = request.Options?.NoPassword == true ? null : await Hash(request.Password, context);
         var keepsOpen = !calls.NeedsTokens;
         var header = password is null
-            ? await Change(
-                () => new UserCommand.AddCertified(request.Name, keepsOpen), context,
-                whileMixed: new UserCommand.AddAccount(request.Name, null, keepsOpen))
+            ? await Change(new UserCommand.AddCertified(request.Name, keepsOpen), context)
             : await Change(() => new UserCommand.AddAccount(request.Name, password(), keepsOpen), context);
         return new AuthUserAddResponse { Header = header };
     }
@@ -305,17 +303,13 @@ internal sealed class AuthCalls(EtcdCalls calls, UserAdministration users) : Aut
     /// </summary>
     /// <param name="make">Creates the command.</param>
     /// <param name="context">The call.</param>
-    /// <param name="whileMixed">What to do instead while a member has an earlier version, or null.</param>
-    private async Task<ResponseHeader> Change(
-        Func<UserCommand> make, ServerCallContext context, UserCommand? whileMixed = null)
+    private async Task<ResponseHeader> Change(Func<UserCommand> make, ServerCallContext context)
     {
         while (true)
         {
             var command = make();
             EtcdCalls.CallerOf(context).Note?.Change = command.Text();
             var (outcome, answer) = await users.Execute(command, calls.Timeout(context), context.CancellationToken);
-            if (answer is CommandAnswer.NeedsUpgrade && whileMixed is not null)
-                return await Change(whileMixed, context);
             if (outcome is null)
                 throw EtcdError.Of(answer);
             await calls.Service.CatchUp(calls.Timeout(context), context.CancellationToken);

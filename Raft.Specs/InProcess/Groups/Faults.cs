@@ -69,7 +69,7 @@ internal static class Faults
         ProblemCode.SnapshotsFailing => BreakSnapshots(ward),
         ProblemCode.EffectsFailing => BreakEffects(ward),
         ProblemCode.EffectsHeld => HoldEffects(ward),
-        ProblemCode.EffectsUnrecorded => KeepOldLibrary(ward),
+        ProblemCode.EffectsUnrecorded => DelaySnapshotOfOldCommands(ward),
         ProblemCode.FailuresUnhandled => DropTimer(ward),
         ProblemCode.ServiceFailing => WorkFaults.BreakService(ward),
         ProblemCode.BackupFailing => WorkFaults.BreakBackups(ward, isOverdue: false),
@@ -333,13 +333,20 @@ internal static class Faults
         return new(node, null, _ => ward.Restart(node, settings => settings with { HoldsEffects = false }));
     }
 
-    private static Fault KeepOldLibrary(Ward ward)
+    private static Fault DelaySnapshotOfOldCommands(Ward ward)
     {
-        ward.Start(machine: _ => new Diary());
-        ward.Restart(ward.Follower, settings => settings with { LibraryLevel = 1 });
-        ward.Pass(5);
+        ward.Boot(nodes: 1, machine: _ => new Diary());
+        var node = ward.Cluster.Nodes[0];
+        ward.Erase(node);
+        ward.Restart(node, settings => settings with { LibraryLevel = FeatureLevel.Records - 1 });
         ward.Cluster.Send(new Diary.Write("a"));
-        return new(ward.Leader, null, _ => ward.Restart(ward.Follower));
+        node.BackgroundDelay = TimeSpan.FromMinutes(1);
+        ward.Restart(node);
+        return new(node, node, _ =>
+        {
+            node.BackgroundDelay = TimeSpan.Zero;
+            ward.Pass(120);
+        });
     }
 
     private static Fault DropTimer(Ward ward)

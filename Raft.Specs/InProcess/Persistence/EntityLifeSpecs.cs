@@ -195,21 +195,6 @@ public sealed class EntityLifeSpecs : IDisposable
         Assert.Equal(JournalProblem.StaleWriter, failure.Problem);
     }
 
-    [Fact]
-    public void Only_the_first_forgotten_id_raises_the_level_of_the_log()
-    {
-        var actor = Notebook.In(Here.System, "a");
-        Say(actor, "a");
-        Say(actor, "b");
-        Assert.Equal(0, Level());
-
-        Forget("other");
-
-        Assert.Equal((JournalLives.Level, "abc"), (Level(), Say(actor, "c")));
-
-        int Level() => _cluster.WaitForLeader().Group().Link.Members!.Level;
-    }
-
     private void Forget(string id, IActorRef? actor = null) =>
         _cluster.Wait(_cluster.Start(() => RaftPersistence.Get(Here.System).Forget(id, actor)));
 

@@ -19,7 +19,7 @@ public sealed class EtcdMoveSpecs
         var before = await OldEtcd.Everything(etcd.Address, Root);
         await using var cluster = ProcessCluster.Prepare(3);
 
-        await etcd.MoveTo(cluster, Root, "--at", DateTime.UtcNow.ToString("s", CultureInfo.InvariantCulture));
+        await etcd.MoveTo(cluster, Root);
 
         var nodes = cluster.Nodes;
         await cluster.Until("root logs in", async () => (await OldEtcd.Try(nodes, [.. Root, "get", "a"])).Code == 0);

@@ -44,6 +44,7 @@ internal abstract class ReplicaOnFiles(
     private MachineAbilities Wrap(MachineAbilities inner) => new()
     {
         Hashed = this,
+        FloorLevel = inner.FloorLevel,
         HasRights = version => version == registers.Rights,
         Configure = members =>
         {

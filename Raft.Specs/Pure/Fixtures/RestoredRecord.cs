@@ -9,6 +9,6 @@ internal static class RestoredRecord
     /// <summary>The snapshot with which the node starts, whatever its clock says.</summary>
     public static LedgerSnapshot Of(
         LedgerSnapshot backup, NodeBootstrapped disk, NewMembers members, DateTimeOffset now,
-        DateTimeOffset? label = null, Numbering numbering = default) =>
-        RestorePlan.Of("shop", backup, disk, members, now, onWrongClock: _ => { }, label, numbering).Snapshot;
+        Numbering numbering = default) =>
+        RestorePlan.Of("shop", backup, disk, members, now, onWrongClock: _ => { }, numbering).Snapshot;
 }

@@ -29,18 +29,4 @@ public sealed class LearnerPromotionSpecs : ThreeMembers
         Pass();
         Assert.True(Leader.Ledger.Configuration.IsVoter(learner.Id));
     }
-
-    [Fact]
-    public void A_learner_of_a_release_that_does_not_tell_votes_for_what_it_has_stored()
-    {
-        var learner = Site.Servers[3];
-        Found();
-        learner.Node.RunsOldVersion = true;
-        learner.Start();
-
-        Add(learner, votes: true);
-        Pass();
-
-        Assert.True(Leader.Ledger.Configuration.IsVoter(learner.Id));
-    }
 }

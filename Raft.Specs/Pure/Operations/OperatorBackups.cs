@@ -20,14 +20,13 @@ internal sealed class OperatorBackups(Site site, Runbook runbook, Operator owner
     {
         if (BeginRestore() is not { } file)
             return false;
-        var hasTime = site.Coin();
         var members = site.Shuffled(site.Servers)[..site.Pick([1, 3, 3])];
         foreach (var server in members)
         {
             // The last of three may get a wrong list of members.
             server.IsStray = members.IndexOf(server) == 2 && site.Coin();
             List<Server> named = server.IsStray ? [server] : members;
-            runbook.Restore(server, file, _ => new([.. named.Select(one => one.Member)]), hasTime);
+            runbook.Restore(server, file, _ => new([.. named.Select(one => one.Member)]));
         }
 
         members.ForEach(server => server.Start());

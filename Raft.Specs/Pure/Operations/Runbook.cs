@@ -110,22 +110,19 @@ internal sealed class Runbook(Site site)
     /// <param name="server">The node.</param>
     /// <param name="file">The backup.</param>
     /// <param name="members">Gets the members of the backup, and returns the new ones.</param>
-    /// <param name="hasTime">Whether the command has <c>--at</c>.</param>
-    public void Restore(
-        Server server, byte[] file, Func<ClusterConfiguration, NewMembers> members, bool hasTime = false)
+    public void Restore(Server server, byte[] file, Func<ClusterConfiguration, NewMembers> members)
     {
         server.Wipe();
         using var backup = Backup.Open(new MemoryStream(file));
         var now = Now + Site.Ms(site.Random.Next(500));
-        Restore(server, backup, members(backup.Configuration), now, hasTime ? Now : null, Numbering);
+        Restore(server, backup, members(backup.Configuration), now, Numbering);
     }
 
     /// <summary>Restores a backup into the empty folder of a node.</summary>
     public void Restore(
-        Server server, Backup backup, NewMembers members, DateTimeOffset now, DateTimeOffset? label = null,
-        Numbering numbering = default)
+        Server server, Backup backup, NewMembers members, DateTimeOffset now, Numbering numbering = default)
     {
-        var plan = RestorePlan.Of("shop", backup.Snapshot, NewDisk(server), members, now, _ => { }, label, numbering);
+        var plan = RestorePlan.Of("shop", backup.Snapshot, NewDisk(server), members, now, _ => { }, numbering);
         new SimulatedFolder((plan.Group, server)).Restore(plan, backup);
     }
 

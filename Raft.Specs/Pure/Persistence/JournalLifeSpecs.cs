@@ -96,30 +96,12 @@ public sealed class JournalLifeSpecs : IDisposable
         Run(Write(A, after: 0));
         var survivor = new Guard(_at.Index + 100);
         var restored = ClusterConfiguration.Empty.At(new(level, libraryLevel)).From(new PositionBase(2, start), 0);
-        Assert.Equal(0, _machine.RequestLevel(JournalRequests.Command(survivor), 0).Level);
 
         ((IStateMachine)_machine).Abilities.Configure!(restored);
         _at = new(start, 2) { Level = level, ClockedEpoch = 1 };
 
         Assert.Equal(Done, Run(new Guard(start), Write(A, after: 1)));
         Assert.All([.. ActsOf(A, after: 2), new Forget(A)], act => Assert.Equal(Restored, Run(survivor, act)));
-        Assert.Equal(JournalLives.Level, _machine.RequestLevel(JournalRequests.Command(survivor), 0).Level);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Until_all_members_know_the_level_an_actor_from_before_a_restore_must_wait_for_it(bool hasJumped)
-    {
-        const long start = 1L << 45;
-        ((IStateMachine)_machine).Abilities.Configure!(ClusterConfiguration.Empty.At(new(0, FeatureLevel.Restarts))
-            .From(hasJumped ? new PositionBase(2, start) : new PositionBase(2, 500) { Jump = start }, 0));
-
-        Assert.True(Request(knownAt: start - 1).IsRequired);
-        Assert.Equal(new LevelRequest(JournalLives.Level), Request(knownAt: start));
-
-        LevelRequest Request(long knownAt) =>
-            _machine.RequestLevel(JournalRequests.Command(new Guard(knownAt), Write(A, after: 1)), 0);
     }
 
     [Fact]

@@ -179,7 +179,7 @@ public sealed class CatalogFactSpecs : TableBench
     private void CommitWithoutFacts()
     {
         var result = new TableResult(new(EntryCause.Tick), Index, ResultOutcome.Committed, default, []);
-        Engine.Apply(NextContext(), result.Write(withFormerRows: false));
+        Engine.Apply(NextContext(), result.Write());
     }
 
     private static class First

@@ -22,7 +22,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
     private readonly Dictionary<long, TableModel> _states = new() { [0] = new([], [], []) };
     private readonly Dictionary<NodeId, NodeFiles> _files = [];
     private readonly List<Replica> _replicas = [];
-    private readonly bool _hasOldLibrary = seed % 2 == 0;
+    private readonly bool _hasOldFormat = seed % 2 == 0;
     private bool _isActivated;
     private string? _wrongRead;
 
@@ -52,13 +52,8 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
     public bool FlipBit(SimulatedNode node, Random random) => _files[node.Id].FlipBit(random);
 
-    public NodeSettings Adjust(SimulatedNode node, NodeSettings settings) => settings with
-    {
-        SnapshotEveryEntries = 15 + RandomOf(node).Next(100),
-        LibraryLevel = _hasOldLibrary && node.Ordinal < 2 && node.Crashes <= seed / 2 % 2
-            ? FeatureLevel.FormerRows - 1
-            : settings.LibraryLevel,
-    };
+    public NodeSettings Adjust(SimulatedNode node, NodeSettings settings) =>
+        settings with { SnapshotEveryEntries = 15 + RandomOf(node).Next(100) };
 
     public ReadOnlyMemory<byte> Command(Random random) => random.Next(60) switch
     {
@@ -68,7 +63,6 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
         18 => TableMessages.Request(TableRequestKind.DropIndex, Encoding.UTF8.GetBytes(Indexes[random.Next(3)])),
         19 => TableMessages.Request(TableRequestKind.RebuildIndex, Encoding.UTF8.GetBytes(Indexes[0])),
         20 => new ActivationRequest(2, IsRehearsal: false).Write(),
-        21 => TableMessages.Request(TableRequestKind.UpgradeFormat),
         _ => Write(new RandomTables.Work(random.Next(3) == 0 ? random.Next(10) : null)),
     };
 
@@ -138,12 +132,15 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
         private TableModel Model => run._states[_position];
 
+        protected override IRehearsal Wrap(IRehearsal own) =>
+            base.Wrap(run._hasOldFormat && Node.Ordinal < 2 ? new WithoutFormerRows(own) : own);
+
         protected override ReadOnlyMemory<byte> Run(CommandContext context, ReadOnlyMemory<byte> command)
         {
             var isNew = FormerRowCheck.Before(Engine, command);
-            if (isNew && Members.LibraryLevel < FeatureLevel.FormerRows)
+            if (Members.LibraryLevel < FeatureLevel.OldestLibrary)
                 throw new CheckFailed($"{context.Index} has a format that the log's level does not announce");
-            run.Saw(!isNew ? "the old format" : run._hasOldLibrary ? "an upgraded format" : "the new format");
+            run.Saw(!isNew ? "the old format" : run._hasOldFormat ? "an upgraded format" : "the new format");
             try
             {
                 return Machine.Apply(context, command);

@@ -178,7 +178,7 @@ public abstract class TableBench : ILeaderInputs
     {
         var context = NextContext();
         var rehearsed = Engine.Rehearse(context, proposal, isInLog: false, this);
-        _uncommitted.Enqueue((context, rehearsed.Payload));
+        _uncommitted.Enqueue((context, HasFormerRows ? rehearsed.Payload : WithoutFormerRows.Of(rehearsed.Payload)));
         return rehearsed;
     }
 

@@ -111,14 +111,6 @@ public sealed class StampSpecs : ILeaderInputs
     }
 
     [Fact]
-    public void A_reset_is_rejected_while_a_member_could_not_read_it()
-    {
-        Records = false;
-
-        Assert.Contains("on all members", Commit(AdminRequests.ResetTime("ana")).Failure, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_version_that_reads_the_time_in_an_old_entry_stops_even_if_it_catches_the_error()
     {
         Commit(new Plain("a"));

@@ -153,7 +153,7 @@ internal sealed partial class SimulatedCluster
         last = Now + delay > last ? Now + delay : last;
         var (received, disks) = (Received.Of(from.Envelope(to.Id, message), from), to.Disks);
         if (from.IsOld)
-            received = received with { Epoch = null, Level = null, LibraryLevel = 0, HasApplied = null };
+            received = received with { LibraryLevel = FeatureLevel.OldestLibrary };
         if (from.RunsOldVersion == true || to.RunsOldVersion == true)
             received = received with { History = null };
         if (from.IsOld)
@@ -193,11 +193,11 @@ internal sealed partial class SimulatedCluster
             to.Tell(received);
     }
 
-    /// <summary>Whether the previous version cannot read a message, because it has a feature level.</summary>
+    /// <summary>Whether a message has a feature level at which the previous version would stop.</summary>
     private static bool IsNewerThan(PeerMessage message) => message switch
     {
-        AppendEntries append => append.Entries.Any(entry => entry.Kind >= EntryKind.Level),
-        InstallSnapshot install => install.Snapshot.Configuration.Levels != default,
+        AppendEntries append => append.Entries.Any(entry => entry.Configuration?.Level > 0),
+        InstallSnapshot install => install.Snapshot.Configuration.Level > 0,
         _ => false,
     };
 

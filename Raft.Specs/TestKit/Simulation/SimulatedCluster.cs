@@ -289,14 +289,10 @@ internal sealed partial class SimulatedCluster
         if (!Agreement.Applied(node, entry, answer))
             return;
         AnswerChecker.Agreed(entry);
-        if (entry is { Kind: EntryKind.Level or EntryKind.LibraryLevel, Configuration: { } members }
-            && members.Members.Values.Where(member => members.IsVoter(member.Node) || member.Incarnation != 0)
+        if (entry is { Kind: EntryKind.Level or EntryKind.LibraryLevel, Configuration: { Level: > 0 } members }
+            && members.Members.Values.Where(member => member.Incarnation != 0)
                 .Any(member => _nodes.TryGetValue(member.Node, out var old) && old.IsOld))
             throw new CheckFailed($"{entry} raises the feature level, but a member has the previous version");
-        if (entry is { Kind: EntryKind.LibraryLevel, Configuration: { } raised }
-            && raised.Members.Values.Any(member => member.Incarnation != 0
-                && _nodes.GetValueOrDefault(member.Node)?.State?.Settings.LibraryLevel < raised.LibraryLevel))
-            throw new CheckFailed($"{entry} raises the library's level above that of a member");
         if (User is null && node.Machine.Stamps is not null)
             RegisterStamps.Check(entry, Agreement.Configuration, UtcNow);
         if (step.Before is Leader)

@@ -52,8 +52,8 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     public ulong? StateHash => _driver?.Applier.Hashes.At(AppliedIndex).Hash;
 
     /// <summary>
-    /// Whether the node runs the previous version: its events have fewer fields, its messages tell no feature level,
-    /// and it cannot read all entries. Its second restart is an upgrade.
+    /// Whether the node runs the previous version: its state machine lacks some commands, and it raises no level by
+    /// itself. It also writes events as the first release did, with fewer fields. Its second restart is an upgrade.
     /// </summary>
     public bool IsOld => RunsOldVersion ?? (cluster.MixesVersions && ordinal % 2 == 1 && Crashes < 2);
 
@@ -151,7 +151,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Restarts the node with the present version, if it has the previous one.</summary>
     public void Upgrade()
     {
-        if (!IsOld && cluster.SettingsOf(id).LibraryLevel == FeatureLevel.KnownLibrary)
+        if (!IsOld)
             return;
         Crash();
         Crashes = Math.Max(Crashes, 2);

@@ -6,6 +6,10 @@ namespace Raft.Actors.Consensus;
 /// The feature levels of the members. A level stands for the commands that a version of the state machine and of the
 /// library can apply. Each message between nodes tells the sender's level, and the leader keeps the levels in the
 /// configuration. So a new leader knows them too, also those of members that do not answer.
+/// <para>
+/// No version below the <see cref="Floor"/> can take part. So a member that is silent counts as having at least that
+/// level, whatever it ran last.
+/// </para>
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="ledger">The node's ledger.</param>
@@ -13,13 +17,17 @@ namespace Raft.Actors.Consensus;
 internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own)
 {
     /// <summary>
-    /// The first feature level that is recorded by an entry of a special kind. Versions below it report no level in
-    /// their messages, and cannot read that entry.
+    /// The first level of a state machine that a log always records before its commands. The leaders of the two oldest
+    /// releases appended those of level 1 without it.
     /// </summary>
     public const int FirstWritten = 2;
 
     /// <summary>The level of a command that this version cannot read.</summary>
     public const int Unreadable = int.MaxValue;
+
+    /// <summary>What an operator can do about a node below the floor.</summary>
+    public const string UpgradeWays = "Upgrade all nodes to RaftAkka 0.8.0 first, one at a time. Or stop all nodes, "
+        + "and then start them with this version";
 
     private const int MaxHeard = 256;
 
@@ -27,10 +35,23 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
 
     private readonly Dictionary<NodeId, FeatureLevel> _heard = [];
     private readonly Dictionary<NodeId, IReadOnlyList<int>?> _classes = [];
-    private readonly HashSet<NodeId> _tooOld = [];
 
     /// <summary>The level of the log.</summary>
     public FeatureLevel OfLog => ledger.Configuration.Levels;
+
+    /// <summary>The levels that the oldest version knows which can run beside this one. Commands need them.</summary>
+    public FeatureLevel Floor { get; set; }
+
+    /// <summary>Whether a node is running with a version below the <see cref="Floor"/>, and so is refused.</summary>
+    public Func<NodeId, bool> IsBelowFloor { get; set; } = _ => false;
+
+    /// <summary>
+    /// The levels with which a new history begins: those of the library that its founders know. The level of a user's
+    /// state machine waits for the first command that needs it, so that its release can be rolled back until then.
+    /// </summary>
+    public FeatureLevel OfNewHistory => DoAllHeardKnow(Newest) ? Newest : Floor;
+
+    private FeatureLevel Newest => Floor.And(new(0, own.Library));
 
     /// <summary>This node's <see cref="Received.Classes"/>.</summary>
     public IReadOnlyList<int>? Classes { get; set; }
@@ -43,7 +64,7 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     {
         if (_heard.Count >= MaxHeard && !_heard.ContainsKey(received.From))
             Forget();
-        _heard[received.From] = new(LevelOf(received), received.LibraryLevel);
+        _heard[received.From] = new(received.Level ?? 0, received.LibraryLevel);
         _classes[received.From] = received.Classes;
     }
 
@@ -57,10 +78,8 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         _classes.Clear();
     }
 
-    /// <summary>
-    /// A node's level: the one that it last reported, or else the one in the configuration, or else 0.
-    /// </summary>
-    public FeatureLevel Of(NodeId node)
+    /// <summary>The level that a node has last reported, or else the one in the configuration, or else 0.</summary>
+    public FeatureLevel Reported(NodeId node)
     {
         if (node == self)
             return own;
@@ -68,6 +87,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
             : ledger.Configuration.Members.TryGetValue(node, out var member) ? member.Levels
             : default;
     }
+
+    /// <summary>The level that a node knows whenever it takes part; 0 while it runs below the floor.</summary>
+    public FeatureLevel Of(NodeId node) => IsBelowFloor(node) ? default : Reported(node).And(Floor);
 
     /// <summary>
     /// Whether a node knows a level, and means the same by it as this one. After a successor was withdrawn, its level
@@ -106,18 +128,24 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         if (needed.Machine == Unreadable)
             return new CommandAnswer.Refused(
                 $"the leader, {self}, cannot read this command: it is damaged, or of a newer version");
-        var members = ledger.Configuration.Members.Keys;
-        if (isNewLeader && members.Except([self, .. _heard.Keys]).ToList() is [var silent, ..])
-            return new CommandAnswer.NotCommitted($"{silent} has not told its version yet");
+        if (isNewLeader && ledger.Configuration.Members.Values.FirstOrDefault(MayBeBehind) is { } silent)
+            return new CommandAnswer.NotCommitted($"{silent.Node} has not told its version yet");
         var behind = Behind(needed);
         if (behind.Count == 0)
             return null;
+        if (behind.FindAll(member => IsBelowFloor(member)) is [_, ..] old)
+            return new CommandAnswer.NeedsUpgrade(
+                $"{string.Join(", ", old)} runs a version of RaftAkka before 0.8.0. {UpgradeWays}", old);
         // A leader that lacks the level cannot judge the classes of the members that have it.
         if (!own.Covers(needed) && behind.Contains(self))
             behind.RemoveAll(member => Of(member).Covers(needed) || IsHostWith(member, needed));
         return behind.Exists(HasAnswered) ? CommandAnswer.NeedsUpgrade.Of(behind) : new CommandAnswer.NeedsUpgrade(
             $"{string.Join(", ", behind)} has never responded, so its version is unknown: start it, or remove it",
             behind);
+
+        // Only a member that last ran below the floor can still do so.
+        bool MayBeBehind(Member member) => member.Node != self && !_heard.ContainsKey(member.Node)
+            && (!Floor.Covers(needed.Beyond(OfLog)) || (member.Incarnation != 0 && !member.Levels.Covers(Floor)));
     }
 
     private bool IsHostWith(NodeId node, FeatureLevel level) =>
@@ -131,51 +159,23 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         MustRaise(level) && Refuse(level, isNewLeader) is null ? level : default;
 
     /// <summary>
-    /// The level with which a log begins its tables, or 0 for any other. A new group has no version to go back to, so
-    /// it takes the newest format that its hosts know. An existing one waits for its operator.
+    /// The levels to which a leader raises the log by itself, as far as all members know them; otherwise 0. So the way
+    /// back to the previous version stays open until the last member is upgraded.
     /// </summary>
-    public FeatureLevel ForNewTables(FeatureLevel next, bool isNewLeader) =>
-        OfLog.Machine < FeatureLevel.Tables && next.Machine >= FeatureLevel.Tables
-        && !HostsBehind(new(0, FeatureLevel.FormerRows)).Any()
-            ? IfKnown(next.And(new(0, FeatureLevel.FormerRows)), isNewLeader)
-            : default;
+    public FeatureLevel Due(bool isNewLeader) => IfKnown(Floor, isNewLeader).And(IfKnown(Newest, isNewLeader));
 
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
     public bool MustRaise(FeatureLevel needed) => !OfLog.Covers(needed);
 
-    /// <summary>
-    /// The kind of entry that raises the log to a level. Level 1 uses an ordinary configuration entry, because the
-    /// release that has level 1 knows no special kind and must be able to read it.
-    /// </summary>
-    public static EntryKind KindFor(FeatureLevel level) =>
-        level.Library > 0 ? EntryKind.LibraryLevel
-        : level.Machine < FirstWritten ? EntryKind.Configuration : EntryKind.Level;
-
-    /// <summary>
-    /// Whether it is safe to send a node entries and to vote for it. Two kinds of old version would misapply the log
-    /// without noticing: those that predate feature levels, and 0.3.0, which ignores the library's level. Later
-    /// versions check the level themselves and stop with a clear message, so they always pass.
-    /// </summary>
-    public bool CanRead(NodeId node) => OfLog == default
-        || Of(node).Covers(new(Math.Min(OfLog.Machine, FirstWritten), Math.Min(OfLog.Library, FeatureLevel.Stamps)));
-
-    /// <summary>Whether this is the first time that a node cannot read the log, so that it is logged once.</summary>
-    public bool IsFirstTooOld(NodeId node) => _heard.ContainsKey(node) && _tooOld.Add(node);
-
-    /// <summary>
-    /// The members that keep the log from a level. A voter that has never started does not delay the record of effects,
-    /// because it could then start with a later release, and replay commands that have none. Nor does it delay the
-    /// first command of tables.
-    /// </summary>
+    /// <summary>The members, and the other hosts of a placed set, that keep the log from a level.</summary>
     public List<NodeId> Behind(FeatureLevel level)
     {
         var missing = level.Beyond(OfLog);
+        var aboveFloor = missing.Beyond(Floor);
         return
         [
-            .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && !IsUnstarted(member)
-                && (HasAnswered(member) || missing != new FeatureLevel(0, FeatureLevel.Records))
-                && (HasAnswered(member) || missing.Machine != FeatureLevel.Tables)),
-            .. missing.Machine != FeatureLevel.Tables && missing.Machine > 0 ? HostsBehind(missing) : [],
+            .. ledger.Configuration.Members.Keys.Where(member => !Knows(member, missing) && Counts(member, aboveFloor)),
+            .. aboveFloor != default && aboveFloor.Machine != FeatureLevel.Tables ? HostsBehind(aboveFloor) : [],
         ];
     }
 
@@ -189,15 +189,12 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
         bool IsPassed(int begin) => begin >= from && begin <= level.Machine;
     }
 
-    private bool HasAnswered(NodeId node) => node == self || _heard.ContainsKey(node)
+    private bool HasAnswered(NodeId node) => node == self || _heard.ContainsKey(node) || IsBelowFloor(node)
         || ledger.Configuration.Members.GetValueOrDefault(node) is not { Incarnation: 0 };
 
-    // Whether a node is a learner that has never run. Its unknown version does not block a new level: if it turns out
-    // to be too old, it is treated like any old node that is added later.
-    private bool IsUnstarted(NodeId node) => node != self && !_heard.ContainsKey(node)
-        && !ledger.Configuration.IsVoter(node) && ledger.Configuration.Members[node] is { Incarnation: 0, Level: 0 };
-
-    // The state machine's level on the sender. The two oldest releases report none, so the epoch tells them apart: the
-    // release with level 0 sends no epoch, and the one with level 1 sends it as soon as it has members.
-    private static int LevelOf(Received received) => received.Level ?? (received.Epoch is null ? 0 : 1);
+    // A member that has never answered has no data, and nobody can tell which release it will start with. So it holds
+    // back no level of the state machine: if it turns out to be too old, it stops like any old node that is added
+    // later. For the library, such a voter counts as the oldest version that can run beside this one.
+    private bool Counts(NodeId member, FeatureLevel aboveFloor) =>
+        HasAnswered(member) || (aboveFloor.Library > 0 && ledger.Configuration.IsVoter(member));
 }

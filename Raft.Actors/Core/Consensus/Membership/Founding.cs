@@ -103,6 +103,8 @@ internal sealed class Founding(Replica replica)
     public string? Objection => OwnObjection ?? (_objectors.Count > 0 && IsOpen
         ? $"{string.Join(", ", _objectors)} objects, because it has found other data in its folder, or waits for "
             + "raft bootstrap. Its log and its status say what to do"
+        : IsOpen && replica.Ledger.Configuration.Voters.Where(replica.Levels.IsBelowFloor).ToList() is [_, ..] old
+        ? $"{string.Join(", ", old)} may have data, and runs a version of RaftAkka before 0.8.0. Upgrade it"
         : null);
 
     /// <summary>

@@ -68,36 +68,27 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         Ledger.Configuration.Members.GetValueOrDefault(to)?.Incarnation ?? 0);
 
     /// <summary>
-    /// The first entries of a new leader: usually just the no-op.
+    /// The first entry of a new leader, which is a no-op.
     /// <para>
-    /// In a new log, the no-op proposes the identity. It also carries the members, because the other nodes' settings
-    /// may list different ones.
+    /// In a new log, the no-op proposes the identity. It also carries the first feature levels, and the members,
+    /// because the other nodes' settings may list different ones.
     /// </para>
     /// <para>
-    /// After a restore, the entries make the positions jump ahead, so that clients never see a number twice. Nodes that
-    /// were restored separately have chosen different jumps, and the one that is committed wins.
+    /// After a restore, it makes the positions jump ahead, so that clients never see a number twice. Nodes that were
+    /// restored separately have chosen different jumps, and the one that is committed wins.
     /// </para>
     /// </summary>
-    public IReadOnlyList<LogEntry> FirstEntries(LogEntry noOp)
+    public LogEntry FirstEntry(LogEntry noOp)
     {
         _followers.Clear();
         var isFirst = Id == 0 && BeginsAfter(Ledger.Log.LastIndex);
         var first = (isFirst ? NewId() : Missing()) is { } id ? noOp.Proposing(id) : noOp;
-        var (members, level) = (Ledger.Configuration, new FeatureLevel(0, FeatureLevel.Restarts));
-        var jump = members.Base.Jump;
-        if (jump == 0)
-            return [isFirst ? first with { Configuration = members } : first];
-        if (!replica.Levels.DoAllHeardKnow(level.Beyond(members.Levels)))
-            return [first with { Configuration = members.From(members.Base with { Jump = 0 }, members.AwaitedVoters) }];
-        members = members.At(members.Levels.And(level))
-            .From(new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index))), members.AwaitedVoters);
-        // Version 0.3.0 would ignore the jump and compute wrong positions. The second entry, which it cannot read,
-        // stops it.
-        return
-        [
-            first with { Configuration = members },
-            noOp with { Index = noOp.Index + 1, Kind = EntryKind.LibraryLevel, Configuration = members },
-        ];
+        var (members, jump) = (Ledger.Configuration, Ledger.Configuration.Base.Jump);
+        if (!isFirst && jump == 0)
+            return first;
+        members = members.At(members.Levels.And(replica.Levels.OfNewHistory));
+        var start = new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index)));
+        return first with { Configuration = jump == 0 ? members : members.From(start, members.AwaitedVoters) };
     }
 
     /// <summary>

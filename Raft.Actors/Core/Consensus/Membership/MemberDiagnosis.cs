@@ -22,6 +22,8 @@ internal static class MemberDiagnosis
         progress.HasOtherHistory
             ? $"{node} has the data of another history, so {replica.Self} ignores it. Stop it, move its data folder "
                 + "aside, start it empty, and add it again"
+        : replica.Levels.IsBelowFloor(node)
+            ? $"{node} runs a version of RaftAkka before 0.8.0. Upgrade it, and add it again"
         : IsTooOld(replica, node, progress)
             ? $"{node} is too old for the log: {Levels(replica, node)}. Upgrade it, and add it again"
         : progress.Failure is { } failure
@@ -42,6 +44,8 @@ internal static class MemberDiagnosis
             : Contact.CutOffAfter(replica.Settings);
         if (progress.HasOtherDisk)
             return new(ProblemCode.DiskLost, node, ServingSymptoms.DiskLost);
+        if (replica.Levels.IsBelowFloor(node))
+            return null;                        // each node that refuses it reports that
         if (IsTooOld(replica, node, progress))
             return new(ProblemCode.MemberTooOld, node, $"Its version cannot apply the log: {Levels(replica, node)}.");
         if (progress.Contact.IsSilentFor(patience, now))

@@ -142,13 +142,13 @@ internal sealed class MembershipChange(
         var (unknown, silent) = (false, false);
         foreach (var (node, member) in Configuration.Members)
         {
-            unknown |= member.Incarnation == 0 || member.Levels != replica.Levels.Of(node);
+            unknown |= member.Incarnation == 0 || member.Levels != replica.Levels.Reported(node);
             silent |= member.Incarnation == 0 && replication.IncarnationOf(node) == 0;
         }
 
         if (!unknown || (silent && now - since < replica.Settings.ElectionTimeoutMax))
             return null;
-        var identified = Reconfiguration.Identify(Configuration, replication.IncarnationOf, replica.Levels.Of);
+        var identified = Reconfiguration.Identify(Configuration, replication.IncarnationOf, replica.Levels.Reported);
         IsInProgress = identified is not null;
         return identified;
     }

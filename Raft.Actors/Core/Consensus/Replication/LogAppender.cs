@@ -29,9 +29,8 @@ internal sealed class LogAppender(
     {
         var isNew = IsNew(turn.Now);
         var level = replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
-            .And(replica.Levels.IfKnown(new(0, replica.WantedLibraryLevel), isNew))
+            .And(propose.Kind == EntryKind.Command ? replica.Levels.Floor : default)
             .And(new(propose.Level, propose.LibraryLevel)).And(replica.Levels.OfLog);
-        level = level.And(replica.Levels.ForNewTables(level, isNew));
         if (replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
         else if (replica.Levels.MustRaise(level) && !change.IsCommitted)
@@ -44,6 +43,14 @@ internal sealed class LogAppender(
     {
         if (Refuse(level, turn.Now) is null && change.IsCommitted && !transfer.IsInProgress)
             AppendLevel(level.And(Ledger.Configuration.Levels), turn);
+    }
+
+    /// <summary>Raises the log to the levels that need no command: see <see cref="FeatureLevels.Due"/>.</summary>
+    public void RaiseIfDue(Turn turn)
+    {
+        if (!replica.History.IsFounding && !replica.HoldsCommands
+            && replica.Levels.Due(IsNew(turn.Now)) is var level && level != default)
+            OnRaiseLevel(level, turn);
     }
 
     /// <summary>Appends and sends the waiting commands if their batch is due. Returns whether it was.</summary>
@@ -76,7 +83,8 @@ internal sealed class LogAppender(
     private void AppendLevel(FeatureLevel level, Turn turn)
     {
         var raised = Ledger.Configuration.At(replica.Levels.WithClass(level));
-        Append([clock.NewEntry(FeatureLevels.KindFor(level), turn.Now, raised)], turn);
+        var kind = level.Library > 0 ? EntryKind.LibraryLevel : EntryKind.Level;
+        Append([clock.NewEntry(kind, turn.Now, raised)], turn);
         turn.Note(new Decision.LevelRaised(Ledger.Log.LastIndex, level));
         replication.SendEntries(turn);
     }

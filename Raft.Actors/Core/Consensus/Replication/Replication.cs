@@ -186,7 +186,7 @@ internal sealed class Replication
     /// adopted the configurations in them would ignore this leader.
     /// </summary>
     private bool NeedsSnapshot(NodeId peer, Progress progress) =>
-        progress.State != ProgressState.Snapshot && _replica.Levels.CanRead(peer)
+        progress.State != ProgressState.Snapshot
         && (Archived.TermAt(progress.Next - 1) is null || progress.Next <= _replica.Ledger.EpochStart
             || progress.Next <= _replica.OutvotedAt);
 
@@ -195,9 +195,8 @@ internal sealed class Replication
     {
         if (NeedsSnapshot(peer, progress))
             _snapshots.Begin(peer, progress, turn);
-        else if (!SendEntries(peer, progress, turn) && !_replica.Levels.CanRead(peer)
-            && _replica.Levels.IsFirstTooOld(peer))
-            turn.Note(new Decision.MemberTooOld(peer, Configuration.Levels));
+        else
+            SendEntries(peer, progress, turn);
     }
 
     /// <summary>Sends each follower its missing entries, or else a heartbeat, with the new round's number.</summary>
@@ -239,8 +238,6 @@ internal sealed class Replication
     private bool SendEntries(NodeId peer, Progress progress, Turn turn, IReadOnlyList<LogEntry>? batch = null)
     {
         var (settings, sent) = (_replica.Settings, false);
-        if (!_replica.Levels.CanRead(peer))
-            return false;
         while (progress.Next <= Log.LastIndex && progress.IsOpen(settings) && !NeedsSnapshot(peer, progress)
             && SourceFor(progress, turn) is { } source)
         {

@@ -124,7 +124,7 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
     private string NoRoom =>
         $"large results wait for their callers, and this node has {memory.Budget} bytes for them: try again later";
 
-    private static bool ReadsParts(ClientCall call) => call is { Call: not 0, Version: >= CallerVersion.Parts };
+    private static bool ReadsParts(ClientCall call) => call.Call != 0;
 
     private static bool Counts(ClientCall call) => ReadsParts(call) && call.Request is ClientCommand or ClientRead;
 
@@ -161,8 +161,8 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
 
     private static ClientAnswer InOneFrame(ClientCall call, ClientAnswer answer, int room) => SizeOf(answer) <= room
         ? answer
-        : Shorten(call, answer, room, $"a message to this caller has at most {room} bytes; a RaftClient of version "
-            + "0.2.0 or later gets results of any size");
+        : Shorten(call, answer, room, $"a message to this caller has at most {room} bytes; a RaftClient gets "
+            + "results of any size");
 
     /// <summary>
     /// Replaces an answer that cannot be sent by one of at most <paramref name="room"/> bytes. The replacement never
@@ -170,18 +170,17 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
     /// </summary>
     private static ClientAnswer Shorten(ClientCall call, ClientAnswer answer, int room, string why)
     {
-        // Version 0.0.1 gets Unknown or Unavailable. It retries these in vain, but it knows no other answer that would
-        // be true.
-        var isFirst = call.Call == 0 || CallerVersion.Of(call) == CallerVersion.First;
+        // These are the answers that an actor which sends a plain request expects.
+        var isPlain = call.Call == 0;
         switch (answer)
         {
             case CommandAnswer.Committed done:
                 var applied = $"the command was applied at index {done.Index}, but its result of "
                     + $"{done.Result.Length} bytes cannot be sent: {why}";
-                return isFirst ? new CommandAnswer.Unknown(applied) : new CommandAnswer.Forgotten(applied);
+                return isPlain ? new CommandAnswer.Unknown(applied) : new CommandAnswer.Forgotten(applied);
             case ReadAnswer.Value value:
                 var unsent = $"the result of {value.Result.Length} bytes cannot be sent: {why}";
-                return isFirst ? new ReadAnswer.Unavailable(unsent) : new CommandAnswer.Refused(unsent);
+                return isPlain ? new ReadAnswer.Unavailable(unsent) : new CommandAnswer.Refused(unsent);
             case CommandAnswer.Failed failed: return failed with { Reason = Cut(failed.Reason) };
             case CommandAnswer.Refused refused: return refused with { Reason = Cut(refused.Reason) };
             case LogPage { Entries.Count: > 1 } page:

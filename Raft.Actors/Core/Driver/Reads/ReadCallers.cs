@@ -67,7 +67,7 @@ internal sealed class ReadCallers(INodeState node, Requests requests)
     {
         if (call.DeadlineMs > 0)
             read.Deadline = now + TimeSpan.FromMilliseconds(call.DeadlineMs);
-        if (call is not { Call: not 0, TimeoutMs: > 0, Version: >= CallerVersion.Numbered })
+        if (call is not { Call: not 0, TimeoutMs: > 0 })
             return;
 
         // A client in another process sends each copy to the next member.

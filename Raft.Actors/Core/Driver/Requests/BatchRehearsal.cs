@@ -27,8 +27,6 @@ internal sealed class BatchRehearsal(
 
     bool ILeaderInputs.Records => _ahead!.LibraryLevel >= FeatureLevel.Records;
 
-    bool ILeaderInputs.HasFormerRows => _ahead!.LibraryLevel >= FeatureLevel.FormerRows;
-
     int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
 
     string? ILeaderInputs.WhyFull => node.DiskRoom.WhyFull;
@@ -90,8 +88,6 @@ internal sealed class BatchRehearsal(
         _isTrial |= isKnown && level > node.Ledger.Configuration.Level;
         return isKnown;
     }
-
-    void ILeaderInputs.NeedsLevel(int library) => HasLevel(library);
 
     long? ILeaderInputs.UtcMs() => HasLevel(FeatureLevel.Stamps) ? node.WallClock.Agreed(isForCommand: true) : null;
 

@@ -8,15 +8,14 @@ namespace Raft.Actors.Driver;
 internal static class NodeSymptoms
 {
     public static IEnumerable<Symptom> Of(INodeState node) => OfMembers(node).Concat(OfClocks(node))
-        .Concat(node.Gate.Dropped.Symptoms()).Concat(node.SnapshotSymptoms).Concat(node.Results?.Symptoms ?? [])
+        .Concat(node.Gate.Dropped.Symptoms()).Concat(node.Gate.Old.Symptoms)
+        .Concat(node.SnapshotSymptoms).Concat(node.Results?.Symptoms ?? [])
         .Concat(new[] { node.Replay.Symptom, node.Comparison.Releases.Symptom, node.Succession?.Symptom }
             .OfType<Symptom>())
         .Concat(node.HasState && node.Abilities.PendingWork?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])
-        .Concat(node.Succession is { WouldReplayUnrecorded: true } versions
-            ? [versions.WithoutRecords() is [_, ..] old ? Unrecorded(old) : WithoutSnapshot(node.Settings.Node)]
-            : []);
+        .Concat(node.Succession is { WouldReplayUnrecorded: true } ? [WithoutSnapshot(node.Settings.Node)] : []);
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {
@@ -57,10 +56,6 @@ internal static class NodeSymptoms
                 $"The group's stored time is {Duration(clocks.StoredAheadMs)} ahead of its clocks, so Context.UtcNow "
                 + "stands still.");
     }
-
-    private static Symptom Unrecorded(List<NodeId> old) => new(
-        ProblemCode.EffectsUnrecorded, null,
-        $"The log does not record effects yet, because the library of {string.Join(", ", old)} is older than 0.5.0.");
 
     private static Symptom WithoutSnapshot(NodeId node) => new(
         ProblemCode.EffectsUnrecorded, node, "The node has no snapshot yet of the commands from before 0.5.0.")

@@ -45,8 +45,6 @@ internal sealed class RequestServer(
             requests.Park(call, caller, node.Now);
         else if (call.IsForwarded)
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} is not the leader"));
-        else if (call.Rights != 0 && node.Serving.LacksData && Replica.Levels.Of(leader).Library == 0)
-            requests.Answer(caller, Requests.Refusal(call, "the node has no data yet"));    // nobody would check them
         else if (restorer.IsBusy && call.Request is ClientCommand
             && Replica.Levels.Of(leader).Machine < node.Applier.MachineLevel)
             requests.Answer(caller, Requests.Refusal(call, "a snapshot is replacing this node's state"));

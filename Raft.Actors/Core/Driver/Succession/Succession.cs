@@ -26,7 +26,6 @@ internal sealed class Succession : ICaller
     private readonly Dictionary<NodeId, int> _stored = [];      // the versions of the members' latest snapshots
     private (Leader Leader, TimeSpan Since)? _ready;            // all members know the newest version
     private TimeSpan _lookAt = TimeSpan.MinValue;
-    private TimeSpan _raiseAt = TimeSpan.MinValue;
     private long _newUpTo;                                      // no entry up to here shows a past; -1 if one does
     private long _lastNew;                                      // its last value before that
 
@@ -59,13 +58,11 @@ internal sealed class Succession : ICaller
 
     /// <summary>
     /// Whether a restart would replay commands without a record of their effects. That lasts until the log has the
-    /// level for records, and then until this node's snapshot is complete, which can take minutes. Before that level,
-    /// compacted entries count only while an older member remains, because an unused group may never reach it.
+    /// level for records, and then until this node's snapshot is complete, which can take minutes.
     /// </summary>
     public bool WouldReplayUnrecorded => Ledger.Configuration.Levels.Covers(Records)
         ? EndOfUnrecorded(Ledger.Log.LastIndex) > (_latest()?.Snapshot.Index ?? 0)
-        : _node.Settings.LibraryLevel >= Records.Library
-            && (KeepsCommandsUpTo(Ledger.Log.LastIndex) || (Ledger.Log.BaseIndex > 0 && WithoutRecords().Count > 0));
+        : HasCommandsUpTo(Ledger.Log.LastIndex);
 
     /// <summary>See <see cref="Activation.Symptom"/>.</summary>
     public Symptom? Symptom => _activation.Symptom;
@@ -93,10 +90,6 @@ internal sealed class Succession : ICaller
     /// </summary>
     public long LastDroppedAt(long index) =>
         EndOfEarlierVersions(index) is > 0 and var end ? Math.Min(end + 1, index) : 0;
-
-    /// <summary>The members whose version keeps the log from recording the effects of its commands.</summary>
-    public List<NodeId> WithoutRecords() =>
-        Ledger.Configuration.Levels.Covers(Records) ? [] : _node.Role.Replica.Levels.Behind(Records);
 
     /// <summary>
     /// The reason to refuse to start if the log has commands of a version whose class this release has deleted;
@@ -179,7 +172,7 @@ internal sealed class Succession : ICaller
         if (_machine.Known.Count == 1)
         {
             _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
-            return RecordOnlyClass() ?? BeginRecords();
+            return RecordOnlyClass();
         }
 
         if (_machine.Active < Newest && _node.Now >= _lookAt)
@@ -189,7 +182,7 @@ internal sealed class Succession : ICaller
         _machine.IsNewGroup = IsNewGroup()
             || (_machine.IsNewGroup && LogLevel >= _machine.LevelOf(Newest) && Ledger.Log.BaseIndex <= _lastNew);
         _node.Role.Replica.HoldsCommands = _activation.HoldsCommands;
-        return _switch.TurnEnded() ?? BeginRecords();
+        return _switch.TurnEnded();
     }
 
     void ICaller.Answer(ClientAnswer answer) => _lookAt = _node.Now
@@ -262,31 +255,13 @@ internal sealed class Succession : ICaller
     private long EndOfEarlierClasses(long index) => Newest == 1 ? 0 : Ledger.LastIndexBelow(
         new FeatureLevel(_machine.LevelOf(_machine.VersionAt(Ledger.ConfigurationAt(index).Level)), 0));
 
-    /// <summary>
-    /// Raises the level from which the log records effects, as soon as all members know it. A command raises it too,
-    /// but an idle group would keep its unrecorded entries until a later release replays them with other handlers.
-    /// </summary>
-    private RaiseLevel? BeginRecords()
-    {
-        if (Ledger.Configuration.Levels.Covers(Records) || _node.Now < _raiseAt || _activation.IsInProgress
-            || _node.ActingLeader is not { } leader)
-            return null;
-        _raiseAt = _node.Now + LookInterval;
-        return leader.Refuse(Records, _node.Now) is null && HasCommandsUpTo(Ledger.Log.LastIndex) ? new(Records) : null;
-    }
-
     private long EndOfUnrecorded(long index) =>
         Ledger.LastIndexBelow(Records) is var end && end < index && HasCommandsUpTo(end) ? end : 0;
 
-    /// <summary>
-    /// Whether the log may have a command up to an index. Compacted entries are assumed to. A group that this
-    /// version has founded usually has none before it records effects, and then needs no snapshot.
-    /// </summary>
-    private bool HasCommandsUpTo(long end) => Ledger.Log.BaseIndex > 0 || KeepsCommandsUpTo(end);
-
-    private bool KeepsCommandsUpTo(long end)
+    /// <summary>Whether the log may have a command up to an index. Compacted entries are assumed to.</summary>
+    private bool HasCommandsUpTo(long end)
     {
-        var (log, hasSome) = (Ledger.Log, false);
+        var (log, hasSome) = (Ledger.Log, Ledger.Log.BaseIndex > 0);
         for (var at = log.BaseIndex + 1; at <= end && !hasSome; at++)
             hasSome = log.KindAt(at) == EntryKind.Command;
         return hasSome;

@@ -79,7 +79,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
         all.AddRange(answers.Where(one => HasMissedItsRemoval(one, best)).Select(
             one => RemediesFor(one.Configuration).For(new Symptom(
                 ProblemCode.MemberRemoved, one.Node, "The node was removed while it was down or cut off."))));
-        // A leader before 0.5.0 reports no symptoms, but says when it has last heard each member.
+        // The leader reports a silent member only after some seconds, but says when it has last heard each.
         all.AddRange(unanswered.Where(symptom => !all.Exists(one => one.Member == symptom.Member)
                 && leader?.Peers.Any(peer => peer.Node == symptom.Member && !(peer.LastHeardMs < SilentMs)) == true)
             .Select(remedies.For).ToList());
@@ -112,7 +112,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
             (ProblemCode.Diverged, ProblemCode.Outvoted) or (ProblemCode.NoLeader, ProblemCode.MemberRemoved)
             or (ProblemCode.MemberSilent, ProblemCode.NodeStopped) or (ProblemCode.OtherHistory, ProblemCode.DiskLost)
             or (ProblemCode.MemberSilent or ProblemCode.NotFounded or ProblemCode.MemberNotAdded,
-                ProblemCode.WrongSecret or ProblemCode.WrongCluster)
+                ProblemCode.WrongSecret or ProblemCode.WrongCluster or ProblemCode.MemberTooOld)
             or (ProblemCode.MemberLagging, ProblemCode.Starting or ProblemCode.Repairing)
             or (ProblemCode.NoLeader or ProblemCode.NotFounded,
                 ProblemCode.DiskLost or ProblemCode.OtherHistory or ProblemCode.MemberTooOld));

@@ -49,7 +49,7 @@ internal static class ClientCodec
     private static ClientAnswer ReadReason(WireReader from, Func<string, ClientAnswer> make)
     {
         var reason = "";
-        RefusalCode? code = null;
+        var code = RefusalCode.None;
         while (from.Next())
         {
             switch (from.Field)
@@ -60,7 +60,7 @@ internal static class ClientCodec
             }
         }
 
-        return make(reason) with { Code = code ?? OlderRefusals.CodeOf(reason) };
+        return make(reason) with { Code = code };
     }
 
     private static void Write(WireWriter to, ClientCommand command)

@@ -281,12 +281,11 @@ internal static class PeerCodec
         to.Number(2, install.Offset);
         to.Number(3, install.Round);
         to.Fixed32(4, install.Checksum);
-        // Version 0.3.0 would skip the library's level, and install the snapshot. It refuses one without field 5.
-        var isNewer = install.Snapshot.Configuration.LibraryLevel > 0;
-        if (!isNewer)
+        var hasLibraryLevel = install.Snapshot.Configuration.LibraryLevel > 0;
+        if (!hasLibraryLevel)
             LogCodec.Write(to, 5, install.Snapshot);
         to.Bytes(6, install.Data);
-        if (isNewer)
+        if (hasLibraryLevel)
             LogCodec.Write(to, 7, install.Snapshot);
     }
 

@@ -24,16 +24,6 @@ internal sealed class ReplicaRequests(RaftGroup shard)
         var keeper = Provider.ResolveActorRef(user / ShardKeeper.ActorName);
         try
         {
-            // An older host that runs does not count as gone. If it has a keeper, it has been upgraded since, or
-            // another host has its address.
-            if (IsOlder(host.Node))
-            {
-                if (!await Exists(Provider.ResolveActorRef(user)).ConfigureAwait(false))
-                    return null;
-                if (!await Exists(keeper).ConfigureAwait(false))
-                    return ShardReport.Failed("it needs RaftAkka 0.5.0 or later, so upgrade it first");
-            }
-
             return await keeper.Ask<object>(order, limit).ConfigureAwait(false) as ShardReport
                 ?? ShardReport.Unreached("its answer does not have the cluster's secret");
         }
@@ -42,14 +32,4 @@ internal sealed class ReplicaRequests(RaftGroup shard)
             return null;
         }
     }
-
-    /// <summary>Every version answers this. Without a connection, the dead letters answer with no actor.</summary>
-    private static async Task<bool> Exists(IActorRef actor) =>
-        await actor.Ask<ActorIdentity>(new Identify(null), ShardRestoreDriver.AnswerLimit).ConfigureAwait(false)
-            is { Subject: not (null or Nobody) };
-
-    /// <summary>An earlier version cannot read an order. A shard without a leader may have missed an upgrade.</summary>
-    private bool IsOlder(NodeId node) => shard.Set!.Shards
-        .Select(one => one.Link.Members?.Members.GetValueOrDefault(node)).Where(one => one is { Incarnation: not 0 })
-        .Max(one => (int?)one!.LibraryLevel) < FeatureLevel.Jumps;
 }

@@ -45,8 +45,8 @@ internal abstract class GatewayRoute : IClientEffects
     public virtual void Accept(ClientGateway.Submit submit, TimeSpan now) =>
         submit.Number = Calls.Submit(submit.Request, submit, submit.Timeout, now, submit.TraceParent);
 
-    /// <summary>A node has answered, and has shown whether it can read several calls in one message.</summary>
-    public virtual void AnsweredBy(IActorRef node, bool readsBatches)
+    /// <summary>A node has answered.</summary>
+    public virtual void AnsweredBy(IActorRef node)
     {
     }
 

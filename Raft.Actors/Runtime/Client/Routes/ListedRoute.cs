@@ -13,17 +13,11 @@ internal class ListedRoute(
     private readonly SharedMessages<IActorRef, ClientCall> _sent =
         new((node, calls) => HostWindows.Of(actor.System).Send(null, node, CallBatch.Of(calls), actor.Self));
 
-    private readonly HashSet<Address> _readsBatches = [];       // the nodes that have shown that they can
     private readonly HashSet<Address> _answered = [];   // the leader answers directly, also if it is not in the list
 
     protected IReadOnlyList<IActorRef> Nodes { get; set; } = nodes;
 
-    public override void AnsweredBy(IActorRef node, bool readsBatches)
-    {
-        _answered.Add(node.Path.Address);
-        if (readsBatches)
-            _readsBatches.Add(node.Path.Address);
-    }
+    public override void AnsweredBy(IActorRef node) => _answered.Add(node.Path.Address);
 
     public override bool Receive(object message, TimeSpan now)
     {
@@ -43,8 +37,6 @@ internal class ListedRoute(
             Actor.Self.Tell(new ClientReturn(call.Call, tooLarge), Actor.Self);
         else if (!to.IsRemote())
             to.Tell(call, Actor.Self);
-        else if (!_readsBatches.Contains(to.Path.Address))
-            HostWindows.Of(Actor.System).Send(null, to, call, Actor.Self);
         else
         {
             // More requests may wait in the mailbox, before this message.
@@ -58,7 +50,6 @@ internal class ListedRoute(
     {
         if (_answered.Remove(address))
             Calls.SuspectLeader(now);
-        _readsBatches.Remove(address);          // it may return with another version
         for (var node = 0; node < Nodes.Count; node++)
         {
             if (Nodes[node].Path.Address.Equals(address))

@@ -19,7 +19,6 @@ public static class RaftClock
     /// <returns>
     /// How far the time has gone back, or zero if it was not ahead. With shards, the largest such step.
     /// </returns>
-    /// <exception cref="CommandFailedException">A member has a version of RaftAkka before 0.5.0.</exception>
     /// <exception cref="RaftRequestException">
     /// No majority agrees on a time, or the outcome is unknown. You can call it again.
     /// </exception>

@@ -24,14 +24,10 @@ internal static class TableDeclaration
         return answer switch
         {
             CommandAnswer.Committed => null,
-            CommandAnswer.Failed failed => new CommandAnswer.NeedsUpgrade(Explained(failed.Reason), []),
-            CommandAnswer.NeedsUpgrade old => old with { Reason = Explained(old.Reason) },
+            CommandAnswer.Failed failed => new CommandAnswer.NeedsUpgrade(failed.Reason, []),
             CommandAnswer.Unknown unknown => new CommandAnswer.NotCommitted(unknown.Reason),
             CommandAnswer.NoSession lost => new CommandAnswer.NotCommitted(lost.Reason),
             _ => answer,
         };
-
-        string Explained(string reason) =>
-            tables.NeedsLibrary is { } why ? $"{why}. If they have it, the leader says: {reason}" : reason;
     }
 }

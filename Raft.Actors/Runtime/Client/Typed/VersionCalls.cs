@@ -91,8 +91,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         var query = new TrialRequest(version, Random.Shared.NextInt64(1, long.MaxValue)).Write();
         while (true)
         {
-            var report = (await VersionsOf(group, timeout, cancel, query).ConfigureAwait(false)).Trial
-                ?? new(null, [], ["No row was tried, because the leader runs RaftAkka 0.7.0."]);
+            var report = (await VersionsOf(group, timeout, cancel, query).ConfigureAwait(false)).Trial!;
             if (report.Progress is null)
                 return report;
             await Task.Delay(TrialPoll, group.Time, cancel).ConfigureAwait(false);

@@ -10,8 +10,8 @@ namespace Raft.Actors.Node;
 /// <summary>
 /// Sends the messages of many groups to each other host in a shared <see cref="Bundle"/>, because Akka.Remote's cost
 /// is mostly per message. No timer delays them: the writer waits for a thread behind the nodes that have work, so
-/// bundles grow with the load. A system with few groups sends each message by itself, and so does one whose peer is of
-/// an older version. Any thread may use this class.
+/// bundles grow with the load. A system with few groups sends each message by itself. Any thread may use this
+/// class.
 /// </summary>
 internal sealed class Bundles : IExtension
 {
@@ -40,15 +40,10 @@ internal sealed class Bundles : IExtension
 
     public static Bundles Of(ActorSystem system) => Provider.Instance.Apply(system);
 
-    /// <summary>Learns from a peer's message whether its host reads bundles.</summary>
-    public void Heard(IActorRef peer, PeerEnvelope envelope)
+    /// <summary>Learns from a peer's message that its host has nodes, and so reads bundles.</summary>
+    public void Heard(IActorRef peer)
     {
-        if (!_load.LoadScaling.IsMany || !peer.IsRemote())
-            return;
-        var host = peer.Path.Address;
-        if (envelope.LibraryLevel < FeatureLevel.Bundles)
-            _readers.TryRemove(host, out _);
-        else if (!_readers.ContainsKey(host))
+        if (_load.LoadScaling.IsMany && peer.IsRemote() && peer.Path.Address is var host && !_readers.ContainsKey(host))
             _readers[host] = _system.Provider.ResolveActorRef($"{host}/system/{BundleReader.Name}");
     }
 
@@ -143,7 +138,7 @@ internal sealed class Bundles : IExtension
                 case SendShared: SendWaiting(); break;
                 case Unhurried later: Hold(later); break;
                 case UnhurriedDue: _unhurried.Send(); break;
-                // On its next connection the host may have another version.
+                // On its next connection the address may belong to a client.
                 case AssociationEvent changed: _bundles._readers.TryRemove(changed.RemoteAddress, out _); break;
                 default: Unhandled(message); break;
             }

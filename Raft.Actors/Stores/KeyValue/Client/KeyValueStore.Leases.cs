@@ -9,7 +9,7 @@ public sealed partial class KeyValueStore
 {
     // Negative ids need feature level 4. Until the log has it, their command is refused, so they share none with
     // others.
-    private readonly LeaseRenewals _renewals = new(client), _negativeRenewals = new(client);
+    private readonly LeaseRenewals _renewals = new(client);
     private readonly long _begun = client.Time.GetTimestamp();
     private readonly LeaseClock _clock = new();
 
@@ -28,14 +28,12 @@ public sealed partial class KeyValueStore
     }
 
     /// <inheritdoc/>
-    public async Task<KeyValueReply> Renew(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
-        OfLease(
-            lease,
-            await (lease < 0 ? _negativeRenewals : _renewals).Renew(lease, timeout, cancel).ConfigureAwait(false));
+    public Task<KeyValueReply> Renew(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
+        _renewals.Renew(lease, timeout, cancel);
 
     /// <inheritdoc/>
-    public async Task<KeyValueReply> Revoke(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
-        OfLease(lease, await Execute(new KeyValueCommand.Revoke(lease), null, timeout, cancel).ConfigureAwait(false));
+    public Task<KeyValueReply> Revoke(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
+        Execute(new KeyValueCommand.Revoke(lease), null, timeout, cancel);
 
     /// <inheritdoc/>
     public Task<KeyValueReply> ReadLease(long lease, TimeSpan timeout, CancellationToken cancel = default) =>
@@ -89,19 +87,9 @@ public sealed partial class KeyValueStore
     Task<KeyValueReply> IServedStore.ReadKeysOf(long lease, TimeSpan timeout, CancellationToken cancel) =>
         Read(new KeyValueQuery.LeaseTime(lease, WithKeys: true), Latest, timeout, cancel);
 
-    async Task<KeyValueReply> IServedStore.Revoke(
-        long lease, long ifUnchangedSince, TimeSpan timeout, CancellationToken cancel)
-    {
-        var reply = await Execute(new KeyValueCommand.Revoke(lease, ifUnchangedSince), null, timeout, cancel)
-            .ConfigureAwait(false);
-        return reply is KeyValueReply.NeedsUpgrade ? await Revoke(lease, timeout, cancel).ConfigureAwait(false) : reply;
-    }
-
-    /// <summary>A store below feature level 4 has no lease with a negative id.</summary>
-    private static KeyValueReply OfLease(long lease, KeyValueReply reply) =>
-        lease < 0 && reply is KeyValueReply.NeedsUpgrade
-            ? new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0)
-            : reply;
+    Task<KeyValueReply> IServedStore.Revoke(
+        long lease, long ifUnchangedSince, TimeSpan timeout, CancellationToken cancel) =>
+        Execute(new KeyValueCommand.Revoke(lease, ifUnchangedSince), null, timeout, cancel);
 
     private static KeyValueReply ReplyOf(KeyValueAnswer.Leased lease, long revision) => lease.TimeToLiveMs == 0
         ? new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0)

@@ -20,7 +20,6 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
             return Task.FromResult<KeyValueReply>(new KeyValueReply.Rejected(problem, 0));
         return !transaction.HasWrites
             ? InMemory(space => Pages(Latest, space, timeout, cancel).Read(transaction), timeout, cancel)
-            : transaction.IsExtended ? ExecuteExtended(transaction, place, timeout, cancel)
             : Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel);
     }
 
@@ -58,24 +57,6 @@ public sealed partial class KeyValueStore : ITransactionStore, IServedStore
     private PagedReads Pages(
         Freshness freshness, IResultSpace space, TimeSpan timeout, CancellationToken cancel) =>
         new((query, until) => client.Read(query, timeout, until), freshness, space, _retries.Value, cancel);
-
-    /// <summary>During an upgrade the nodes cannot sort or filter yet. Then the client does.</summary>
-    private async Task<KeyValueReply> ExecuteExtended(
-        Transaction transaction, SessionPlace? place, TimeSpan timeout, CancellationToken cancel)
-    {
-        var reply = await Execute(new KeyValueCommand.Execute(transaction), place, timeout, cancel)
-            .ConfigureAwait(false);
-        if (reply is not KeyValueReply.NeedsUpgrade)
-            return reply;
-        reply = await Execute(new KeyValueCommand.Execute(PlainTransaction.Of(transaction)), place, timeout, cancel)
-            .ConfigureAwait(false);
-        if (reply is not KeyValueReply.Executed { Result: var plain } done)
-            return reply;
-        return PlainTransaction.Results(transaction, plain.Succeeded, plain.Results) is { } results
-            ? done with { Result = plain with { Results = results } }
-            : new KeyValueReply.Unknown(
-                "The transaction was applied, but a sorted range has more than 16 MiB. Upgrade all nodes.");
-    }
 
     private static KeyValueReply? ReplyOf(KeyValueAnswer answer, CommandAnswer.Committed at) => answer switch
     {

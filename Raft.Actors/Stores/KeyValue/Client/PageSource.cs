@@ -16,7 +16,7 @@ internal sealed class PageSource(Func<ClientRead, Task<ReadAnswer>> ask, Freshne
     private static readonly Freshness AnyNode = new(ReadConsistency.Stale);
 
     private readonly long _id = Random.Shared.NextInt64();
-    private bool _isPinned, _isOldNode;
+    private bool _isPinned;
 
     /// <summary>The revision of the store at the first page, or 0 before it.</summary>
     public long Revision { get; private set; }
@@ -43,7 +43,7 @@ internal sealed class PageSource(Func<ClientRead, Task<ReadAnswer>> ask, Freshne
             && Failure is KeyValueReply.Rejected { Problem: StoreProblem.Compacted or StoreProblem.FutureRevision };
         if (page is null)
             return null;
-        _isPinned = !_isOldNode && (keys is not null || !page.Last.IsEmpty);
+        _isPinned = keys is not null || !page.Last.IsEmpty;
         if (Revision == 0)
             (Revision, Term) = (page.Revision, page.Term);
         return page;
@@ -55,15 +55,9 @@ internal sealed class PageSource(Func<ClientRead, Task<ReadAnswer>> ask, Freshne
     private async Task<KeyValueAnswer.Paged?> Ask(KeyValueQuery.Page wanted, long bytes, Freshness from)
     {
         var pin = new PinRequest(_id, keys is null ? wanted.Read.Revision : Revision, keys);
-        KeyValueQuery query = _isOldNode ? wanted : new KeyValueQuery.PinnedPage(wanted, pin, bytes);
+        var query = new KeyValueQuery.PinnedPage(wanted, pin, bytes);
         var asked = await ask(from.Query(KeyValueCodec.Encode(query))).ConfigureAwait(false);
         var answer = asked is ReadAnswer.Value value ? KeyValueCodec.DecodeAnswer(value.Result) : null;
-        if (answer is KeyValueAnswer.Unreadable && !_isOldNode)
-        {
-            _isOldNode = true;
-            return await Ask(wanted, bytes, from).ConfigureAwait(false);
-        }
-
         Failure = answer is KeyValueAnswer.Paged ? null : KeyValueStore.Reply(asked);
         return answer as KeyValueAnswer.Paged;
     }

@@ -34,7 +34,7 @@ internal static class KeyValueCodec
         Get = 16,
         List = 17,
         Range = 18,
-        Lease = 19,
+        // 19 is used up.
         Leases = 20,
         NextEnd = 21,
         Page = 22,
@@ -99,7 +99,6 @@ internal static class KeyValueCodec
             Begin(Kind.PinnedPage).Write(page.Wanted).Write(page.Pin).Number(page.Bytes).Written,
         KeyValueQuery.Unpin unpin => Begin(Kind.Unpin).Signed(unpin.Read).Written,
         KeyValueQuery.Transact read => Begin(Kind.Transact).Write(read.Transaction, isExtended: true).Written,
-        KeyValueQuery.Lease lease => Begin(Kind.Lease).Signed(lease.Id).Written,
         KeyValueQuery.LeaseTime lease => Begin(Kind.LeaseTime).Signed(lease.Id).Flag(lease.WithKeys).Written,
         KeyValueQuery.Leases => Begin(Kind.Leases).Written,
         KeyValueQuery.NextEnd => Begin(Kind.NextEnd).Written,
@@ -169,9 +168,6 @@ internal static class KeyValueCodec
     /// <summary>Whether a command needs the history: it is no put or delete of one key.</summary>
     public static bool IsLater(ReadOnlyMemory<byte> bytes) => LevelOf(bytes) > 0;
 
-    /// <summary>Whether a command is <see cref="KeyValueCommand.EndLeases"/>.</summary>
-    public static bool EndsLeases(ReadOnlyMemory<byte> bytes) => bytes.Span is [Version, (byte)Kind.EndLeases];
-
     private static KeyValueCommand? DecodeLater(ReadOnlyMemory<byte> bytes, out string problem)
     {
         var kind = Open(bytes, out var reader, out problem);
@@ -234,7 +230,6 @@ internal static class KeyValueCodec
                 TransactionCodec.ReadPage(ref reader), TransactionCodec.ReadPin(ref reader), reader.Number()),
             Kind.Unpin => new KeyValueQuery.Unpin(reader.Signed()),
             Kind.Transact => new KeyValueQuery.Transact(TransactionCodec.ReadTransaction(ref reader, isExtended: true)),
-            Kind.Lease => new KeyValueQuery.Lease(reader.Signed()),
             Kind.LeaseTime => new KeyValueQuery.LeaseTime(reader.Signed(), reader.Flag()),
             Kind.Leases => new KeyValueQuery.Leases(),
             Kind.NextEnd => new KeyValueQuery.NextEnd(),

@@ -129,7 +129,7 @@ public abstract record KeyValueQuery
     public sealed record List(string Prefix, int Limit, string After) : KeyValueQuery;
 
     /// <summary>
-    /// Reads a range at a revision, as clients of 0.1.0 do. The answer is <see cref="KeyValueAnswer.Ranged"/> or
+    /// Reads a range at a revision. The answer is <see cref="KeyValueAnswer.Ranged"/> or
     /// <see cref="KeyValueAnswer.Rejected"/>. If the values are large, it has fewer items than the limit.
     /// </summary>
     /// <param name="Read">What to read.</param>
@@ -144,7 +144,7 @@ public abstract record KeyValueQuery
     /// <param name="Unless">A condition: the page has only the first key that violates it. Or null.</param>
     internal sealed record Page(RangeRead Read, bool WithCount, Condition? Unless = null) : KeyValueQuery;
 
-    /// <summary>Reads a page, and keeps its revision for the next one. Nodes before 0.3.0 cannot read it.</summary>
+    /// <summary>Reads a page, and keeps its revision for the next one.</summary>
     /// <param name="Wanted">The page.</param>
     /// <param name="Pin">What the later pages need.</param>
     /// <param name="Bytes">The most bytes of its items, unless one has more.</param>
@@ -165,10 +165,6 @@ public abstract record KeyValueQuery
     /// <param name="Id">Its id.</param>
     /// <param name="WithKeys">Whether to read its keys.</param>
     internal sealed record LeaseTime(long Id, bool WithKeys) : KeyValueQuery;
-
-    /// <summary>Reads a lease, as clients of 0.1.0 do. The answer is <see cref="KeyValueAnswer.Leased"/>.</summary>
-    /// <param name="Id">Its id.</param>
-    internal sealed record Lease(long Id) : KeyValueQuery;
 
     /// <summary>Reads the ids of all leases. The answer is <see cref="KeyValueAnswer.Leases"/>.</summary>
     internal sealed record Leases : KeyValueQuery;

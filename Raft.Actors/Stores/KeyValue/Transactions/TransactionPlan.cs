@@ -26,9 +26,6 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
     /// <summary>The result, without the revision.</summary>
     public ResultWriter Result { get; } = new();
 
-    /// <summary>Whether a read is so large that it would be cut below level 4.</summary>
-    public bool HasLargeRead { get; private set; }
-
     private PlannedLeases Leases => _leases ??= new PlannedLeases(store, at, limits);
 
     /// <summary>Plans a transaction. Returns why it is impossible, or null.</summary>
@@ -213,7 +210,6 @@ internal sealed class TransactionPlan(VersionedStore store, Moment at, StoreLimi
                 continue;
             bytes += read.KeysOnly ? item.Key.Length : item.SizeBytes;
             var isLarge = bytes > CutBytes && items.Count > 0 && items.Count != read.Limit && read.IsPlain;
-            HasLargeRead |= isLarge;
             if (isLarge && !limits.HasBudget)
                 items.More = true;
             else

@@ -92,19 +92,11 @@ internal sealed class LockRenewer
             _ = Renew(due);
     }
 
-    /// <summary>Renews each lock with its own command. Some nodes have a version that knows no other one.</summary>
-    private async Task<IReadOnlyList<long>?> RenewEach(IReadOnlyList<HeldLock> batch, TimeSpan timeout)
-    {
-        var answers = await Task.WhenAll(batch.Select(one => _execute(one.Renewal, timeout))).ConfigureAwait(false);
-        var held = answers.Select(answer => NumbersIn(answer)).ToList();
-        return held.Contains(null) ? null : [.. held.Select(numbers => numbers![0])];
-    }
-
     /// <summary>The numbers in the answer to a renewal, or null if its outcome is unknown.</summary>
-    private static IReadOnlyList<long>? NumbersIn(CommandAnswer outcome, int? count = null) =>
+    private static IReadOnlyList<long>? NumbersIn(CommandAnswer outcome, int count) =>
         outcome is CommandAnswer.Committed done
-        && ContainerFrame.Read(done.Result, out _) is { Op: ContainerOp.Done, Numbers: { Count: > 0 } numbers }
-        && (count ?? numbers.Count) == numbers.Count
+        && ContainerFrame.Read(done.Result, out _) is { Op: ContainerOp.Done, Numbers: var numbers }
+        && numbers.Count == count
             ? numbers
             : null;
 
@@ -116,9 +108,7 @@ internal sealed class LockRenewer
         var command = new ContainerCommand.RenewAll([.. batch.Select(one => one.Renewal)]);
         var timeout = batch.Min(one => one.RenewEvery);
         var outcome = await _execute(command.ToBytes(), timeout).ConfigureAwait(false);
-        var held = outcome is CommandAnswer.NeedsUpgrade
-            ? await RenewEach(batch, timeout).ConfigureAwait(false)
-            : NumbersIn(outcome, batch.Count);
+        var held = NumbersIn(outcome, batch.Count);
         List<HeldLock> lost;
         lock (_gate)
         {

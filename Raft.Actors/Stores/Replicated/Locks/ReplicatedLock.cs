@@ -135,8 +135,7 @@ public sealed class ReplicatedLock
 
     private async Task<HeldLock> WaitInQueue(TimeSpan time, CancellationToken cancel)
     {
-        ContainerCommand ask =
-            new ContainerCommand.AcquireOrWait(Name, Owner, MillisecondsOf(time), MillisecondsOf(PlaceTime));
+        var ask = new ContainerCommand.AcquireOrWait(Name, Owner, MillisecondsOf(time), MillisecondsOf(PlaceTime));
         State.BeginWait();
         try
         {
@@ -149,13 +148,6 @@ public sealed class ReplicatedLock
                     throw new ArgumentException(refused.Reason);
                 if (_client.EndedBecause is { } reason)
                     throw new InvalidOperationException($"the lock {Name} cannot be acquired: {reason}");
-                if (answer.Outcome is CommandAnswer.NeedsUpgrade && ask is ContainerCommand.AcquireOrWait)
-                {
-                    // Some nodes have a version without a queue for locks.
-                    ask = new ContainerCommand.Acquire(Name, Owner, MillisecondsOf(time));
-                    continue;
-                }
-
                 await WaitForTurn(cancel).ConfigureAwait(false);
             }
         }

@@ -36,6 +36,7 @@ public sealed partial class ContainerMachine : IStateMachine, IHashedState
     {
         Hashed = this,
         IsBuiltIn = true,
+        FloorLevel = 1,                         // queues, counters, and entries with a time to live
         Measure = _ => new(_bytes),
         CostOf = command =>
             new((ContainerFrame.Read(command, out _)?.Blobs.Count ?? 0) * (Container.ItemOverhead / 2L), 0),

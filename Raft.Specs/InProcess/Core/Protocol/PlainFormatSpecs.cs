@@ -82,7 +82,6 @@ public sealed class PlainFormatSpecs
         new KeyValueQuery.Get("ana"),
         new KeyValueQuery.List("a", 10, "ana"),
         new KeyValueQuery.Range(new Kept.RangeRead(Kept.KeyRange.Of("ana")) { CountOnly = true }),
-        new KeyValueQuery.Lease(7),
         new KeyValueQuery.Leases(),
         new KeyValueQuery.NextEnd(),
         new KeyValueQuery.Page(Sorted, WithCount: true, Kept.Condition.IsAt("ana"u8.ToArray(), 300)),

@@ -55,24 +55,6 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal((2 * ofTheFirstRequest) + 1, Operations.CatchUps);
     }
 
-    [Theory]
-    [InlineData("There is no parameter 'consistency' here.", true)]
-    [InlineData("The request is blocked.", false)]
-    public async Task Only_a_version_that_cannot_catch_up_is_asked_without_that(string refusal, bool isSaved)
-    {
-        HoldsUpTo(42);
-        var file = Path.Combine(_folder, "b.raft");
-        var problem = $$"""{"title":"No","status":400,"detail":"{{refusal}}"}""";
-        await using var old = await SpecProxy.Start((proxy, context) =>
-            context.Request.Path == "/v1/backup" && context.Request.Query.ContainsKey("consistency")
-                ? SpecProxy.Answer(context, 400, "application/problem+json", problem)
-                : proxy.Forward(context, Client.BaseAddress!));
-
-        var result = await CliRun.RunPatiently("backup", file, "--nodes", old.Address);
-
-        Assert.Equal((isSaved, isSaved), (result.Code == 0, File.Exists(file)));
-    }
-
     [Fact]
     public async Task Another_member_is_asked_if_the_first_cannot_write_the_backup()
     {
@@ -132,23 +114,18 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal([30, 31], Kept());
     }
 
-    [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public async Task After_restores_a_folder_has_the_latest_of_each_history(bool firstHasTime, bool secondHasTime)
+    [Fact]
+    public async Task After_restores_a_folder_has_the_latest_of_each_history()
     {
         HoldsUpTo(10);
         var (monday, time) = (Operations.Image!, new DateTimeOffset(2026, 2, 2, 23, 0, 0, TimeSpan.Zero));
         var latest = (await SaveThree(monday, after: 900))[1..].ToList();
 
-        foreach (var (hasTime, writes) in new[] { (firstHasTime, 500), (secondHasTime, 5) })
+        foreach (var writes in new[] { 500, 5 })
         {
             time = time.AddMinutes(40);
             var restored = RestoredRecord.Of(
-                monday, monday.Bootstrap with { Incarnation = 6 }, new([.. Members.Members.Values]), time,
-                hasTime ? time : null);
+                monday, monday.Bootstrap with { Incarnation = 6 }, new([.. Members.Members.Values]), time);
 
             latest.AddRange((await SaveThree(restored with { History = new JoinedHistory(writes, 0) }, writes))[1..]);
             Assert.Equal(latest.Order(), Kept());
@@ -238,17 +215,14 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
-    public async Task A_client_of_the_first_version_gets_a_backup_in_the_first_format()
+    public async Task A_plain_download_is_a_backup_in_the_present_format()
     {
         HoldsUpTo(7);
 
-        var first = await Get("/v1/backup");
-        var second = await Get("/v1/backup", ("X-Raft-Backup", "2"));
+        var answer = await Get("/v1/backup");
 
-        Assert.StartsWith("raft backup 1\n", first.Text, StringComparison.Ordinal);
-        Assert.StartsWith("raft backup 2\n", second.Text, StringComparison.Ordinal);
-        Assert.All([first, second], answer => Assert.Equal(
-            7, Raft.Actors.Client.Backup.Open(new MemoryStream(answer.Body)).Index));
+        Assert.StartsWith("raft backup 2\n", answer.Text, StringComparison.Ordinal);
+        Assert.Equal(7, Raft.Actors.Client.Backup.Open(new MemoryStream(answer.Body)).Index);
     }
 
     private void HoldsUpTo(int index) => Operations.Image = new LedgerSnapshot(

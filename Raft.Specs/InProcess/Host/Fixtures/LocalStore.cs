@@ -3,6 +3,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.Actors.Store;
 using Raft.Host.Store.Watches;
 
 namespace Raft.Specs.InProcess.Host.Fixtures;
@@ -16,7 +17,6 @@ internal sealed class LocalStore
     private const int Term = 7;
 
     private readonly KeyValueMachine _machine;
-    private readonly Applier _levels;
     private long _index;
     private TaskCompletionSource<Action>? _delayed;
 
@@ -24,15 +24,11 @@ internal sealed class LocalStore
     public LocalStore(WatchHub? watches = null)
     {
         _machine = watches?.NewMachine() ?? new KeyValueMachine();
-        _levels = new Applier(_machine);
         StoreOnDisk.Current?.Open(_machine);
         Client = new KeyValueStore(new RaftClient(new Gateway(this), new TaskCompletionSource<string>().Task));
     }
 
     public KeyValueStore Client { get; }
-
-    /// <summary>The feature level of the log.</summary>
-    public int Level { get; private set; }
 
     /// <summary>Whether its items are in a file.</summary>
     public bool IsOnDisk { get; private set; }
@@ -101,11 +97,9 @@ internal sealed class LocalStore
         (var before, BeforeNextCommand) = (BeforeNextCommand, null);
         before?.Invoke();
         Places.Add(command.Session == 0 ? null : new SessionPlace(command.Session, command.Sequence));
-        var (needed, wanted) = _levels.LevelsOf(command.Command, Level);
-        if (needed == Actors.Consensus.FeatureLevels.Unreadable)
+        if (_machine.LevelOf(command.Command) == Actors.Consensus.FeatureLevels.Unreadable)
             return new CommandAnswer.Refused("the leader cannot read this command");
-        Level = Math.Max(Level, Math.Max(needed, wanted));
-        var result = _machine.Apply(new(++_index, Term) { Level = Level }, command.Command);
+        var result = _machine.Apply(new(++_index, Term) { Level = StoreLimits.KnownLevel }, command.Command);
         if (_machine.CaptureChanges(_index) is { } changes)
         {
             changes.Commit();

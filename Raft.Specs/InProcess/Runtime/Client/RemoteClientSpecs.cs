@@ -26,14 +26,7 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
 
     /// <summary>The commands wait together for the session of the client.</summary>
     [Fact]
-    public Task Commands_that_wait_together_are_sent_in_one_message() => Send(isOldNode: false, calls =>
-        Assert.Equal(20, calls.Count));
-
-    [Fact]
-    public Task A_node_of_the_first_version_gets_each_command_in_its_own_message() => Send(isOldNode: true, calls =>
-        Assert.Single(calls));
-
-    private async Task Send(bool isOldNode, Action<IReadOnlyList<ClientCall>> check)
+    public async Task Commands_that_wait_together_are_sent_in_one_message()
     {
         using var here = ActorSystem.Create("client", Remoting);
         SystemDefaults.AddTo(here);
@@ -44,19 +37,11 @@ public sealed class RemoteClientSpecs() : TestKit(Remoting)
         var writes = Enumerable.Range(0, 20).Select(i => client.Execute(new byte[i], Hour)).ToList();
         var opening = ExpectMsg<ClientCall>(MaxWait);
         // All commands are in the mailbox of the client when this answer arrives.
-        LastSender.Tell(new ClientReturn(opening.Call, new CommandAnswer.Committed(7, 1, default))
-        {
-            ReadsBatches = !isOldNode,
-        });
-        for (var answered = 0; answered < writes.Count;)
-        {
-            var message = ExpectMsg<IClientRequest>(MaxWait);
-            var calls = message is CallBatch batch ? batch.Calls : [(ClientCall)message];
-            check(calls);
-            foreach (var call in calls)
-                LastSender.Tell(new ClientReturn(call.Call, new CommandAnswer.Committed(8, 1, default)));
-            answered += calls.Count;
-        }
+        LastSender.Tell(new ClientReturn(opening.Call, new CommandAnswer.Committed(7, 1, default)));
+        var calls = ExpectMsg<CallBatch>(MaxWait).Calls;
+        Assert.Equal(20, calls.Count);
+        foreach (var call in calls)
+            LastSender.Tell(new ClientReturn(call.Call, new CommandAnswer.Committed(8, 1, default)));
 
         Assert.All(
             await Task.WhenAll(writes).WaitAsync(MaxWait), answer => Assert.IsType<CommandAnswer.Committed>(answer));

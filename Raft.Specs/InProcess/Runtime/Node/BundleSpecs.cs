@@ -16,17 +16,15 @@ public sealed class BundleSpecs
     private static readonly PeerEnvelope Heartbeat = new("raft", new("h0"), 1, new("h1"), new TimeoutNow(1));
 
     [Theory]
-    [InlineData(LoadScaling.Many, FeatureLevel.Bundles, true)]
-    [InlineData(LoadScaling.Many - 1, FeatureLevel.Bundles, false)]
-    [InlineData(LoadScaling.Many, FeatureLevel.Bundles - 1, false)]
-    public async Task Only_many_groups_send_bundles_and_only_to_a_host_whose_last_message_shows_that_it_reads_them(
-        int groups, int level, bool isBundled)
+    [InlineData(LoadScaling.Many, true)]
+    [InlineData(LoadScaling.Many - 1, false)]
+    public async Task Only_many_groups_send_bundles(int groups, bool isBundled)
     {
         await using var hosts = new GroupHosts(others: 1);
         using var inbox = Inbox.Create(hosts.Systems[1]);
         var (bundles, peer) = await Connect(hosts, inbox, groups);
 
-        bundles.Heard(peer, Heartbeat with { LibraryLevel = level });
+        bundles.Heard(peer);
         bundles.Send("g", peer, Heartbeat, ActorRefs.Nobody);
 
         Assert.IsType(isBundled ? typeof(Bundle) : typeof(PeerEnvelope), await inbox.ReceiveAsync(MaxWait));
@@ -126,7 +124,7 @@ public sealed class BundleSpecs
         await peer.Ask<ActorIdentity>(new Identify(1), MaxWait);
         Join(HostLoad.Of(hosts.Systems[0]), groups);
         var bundles = Bundles.Of(hosts.Systems[0]);
-        bundles.Heard(peer, Heartbeat with { LibraryLevel = FeatureLevel.Bundles });
+        bundles.Heard(peer);
         return (bundles, peer);
     }
 

@@ -40,7 +40,11 @@ internal sealed class SingleNode : IDisposable
     public void Receive(int from, PeerMessage message, string clusterId = "specs", string to = "n1", long? epoch = null)
     {
         var self = new NodeId($"n{from}");
-        var envelope = new PeerEnvelope(clusterId, self, from, new NodeId(to), message) { Epoch = epoch };
+        var envelope = new PeerEnvelope(clusterId, self, from, new NodeId(to), message)
+        {
+            Epoch = epoch,
+            LibraryLevel = FeatureLevel.KnownLibrary,
+        };
         World.Network.Send(self.Value, "n1", envelope);
         World.Run(TimeSpan.FromMilliseconds(1));
     }

@@ -61,25 +61,6 @@ public sealed class ImageSpecs : IAsyncLifetime
         Assert.Equal([2 << 20, 4 << 20, 5 << 20], file.SyncedAt.Distinct());
     }
 
-    /// <summary>Older versions do not know the files, and must say so.</summary>
-    [Fact]
-    public async Task A_snapshot_with_a_file_has_a_newer_version_and_a_small_one_has_not()
-    {
-        _node.Start();
-        await _node.Set("x", "small");
-        await _node.Snapshot();
-        await _node.Set("x", Large);
-        await _node.Snapshot();
-        await _node.Stop();
-
-        Assert.Equal(
-            ["1", "2"],
-            _node.Rows(
-                "SELECT hex(substr(payload, 1, 1)) + 0 FROM snapshot "
-                    + $"WHERE persistence_id = '{DiskNode.PersistenceId}' ORDER BY sequence_nr",
-                _node.Snapshots));
-    }
-
     [Fact]
     public async Task Another_snapshot_plug_in_stores_a_large_state_too()
     {

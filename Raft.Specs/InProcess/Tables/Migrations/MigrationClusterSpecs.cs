@@ -90,54 +90,6 @@ public sealed class MigrationClusterSpecs : IDisposable
     }
 
     [Fact]
-    public void Beside_an_older_library_the_node_says_why_it_is_not_ready_and_does_not_lead()
-    {
-        var users = new UserTables(_ward);
-        users.Send(new Put(1, "ana@a.org"));
-        foreach (var node in Cluster.Nodes.Except([_ward.Follower]))
-        {
-            _ward.Restart(node, settings => settings with { LibraryLevel = FeatureLevel.Migrations - 1 });
-            _ward.Pass(5);
-        }
-
-        users.Deploy(Migrating, _ward.Follower);
-
-        Assert.False(_ward.Follower.Group().Link.Serving.IsReady);
-        Assert.NotEqual(_ward.Follower, Cluster.WaitForLeader());
-        Assert.Single(Cluster.Log, line => line.Contains("0.8.0 or later on all members", StringComparison.Ordinal));
-        var problem = Assert.Single(_ward.Follower.Group().Problems());
-        Assert.Equal(ProblemCode.TablesIncompatible, problem.Code);
-        Assert.Matches(
-            $"needs RaftAkka 0.8.0 or later on all members first.*{_ward.Leader.Name}.*Roll back", problem.Text(false));
-
-        var leader = Cluster.WaitForLeader();
-        users.Deploy(Migrating, Cluster.Nodes.Except([_ward.Follower]).OrderBy(node => node == leader));
-        Complete(users);
-        Assert.All(Cluster.Nodes, node => Assert.Empty(node.Group().Problems()));
-    }
-
-    [Fact]
-    public void Two_nodes_with_a_migration_leave_the_lead_to_the_one_with_an_older_library()
-    {
-        var users = new UserTables(_ward);
-        users.Send(new Put(1, "ana@a.org"));
-        var (old, upgraded) = (Cluster.Nodes[^1], Cluster.Nodes.SkipLast(1).ToList());
-        _ward.Restart(old, settings => settings with { LibraryLevel = FeatureLevel.Migrations - 1 });
-        _ward.Pass(5);
-        users.Deploy(Migrating, upgraded);
-
-        Cluster.Isolate(old);
-        _ward.Pass(10);
-        Assert.All(upgraded, node => Assert.Contains(
-            node.Group().Problems(), problem => problem.Code == ProblemCode.TablesIncompatible));
-        Cluster.Heal();
-        _ward.Pass(20);
-
-        Assert.Equal(old, Cluster.WaitForLeader());
-        Assert.Equal(2, users.Send(new Put(2, "bob@b.org"), old));
-    }
-
-    [Fact]
     public void The_manuals_migrations_keep_every_order()
     {
         var shop = new UserTables(_ward, first: () => new TableMigrations.FirstOrders());

@@ -43,12 +43,7 @@ public sealed class ChangedEffectSpecs
         using var cluster = new RaftTestCluster(StartOld, nodes);
         Send(cluster, new Buy("ana"));
         foreach (var upgraded in cluster.Nodes)
-        {
-            cluster.Pass(3);
-            Assert.Equal(0, LibraryLevelOf(cluster));
             cluster.Restart(upgraded, node => node.Start("till", () => new Till("", Run)));
-        }
-
         if (isUsed)
             Send(cluster, new Buy("bob"));
         cluster.Pass(10);
@@ -73,7 +68,7 @@ public sealed class ChangedEffectSpecs
         cluster.Restart(only, node => node.Start("till", () => new Till("", Run)));
 
         cluster.Pass(10);
-        Assert.Equal((FeatureLevel.Records, true), (LibraryLevelOf(cluster), IsReported()));
+        Assert.Equal((FeatureLevel.OldestLibrary, true), (LibraryLevelOf(cluster), IsReported()));
         cluster.Pass(90);
         Assert.False(IsReported());
 
@@ -81,12 +76,10 @@ public sealed class ChangedEffectSpecs
             .Any(one => one.Code == ProblemCode.EffectsUnrecorded);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_snapshot_of_an_unused_group_is_reported_only_beside_older_members(bool areOthersOld)
+    [Fact]
+    public void The_snapshot_of_a_new_group_is_not_reported()
     {
-        using var cluster = areOthersOld ? new RaftTestCluster(StartOld) : Start(_ => new Till("", Run));
+        using var cluster = Start(_ => new Till("", Run));
         cluster.Pass(3);
         var follower = cluster.Follower();
         cluster.Snapshot(follower);
@@ -95,7 +88,7 @@ public sealed class ChangedEffectSpecs
         cluster.Pass(10);
 
         var status = cluster.Wait(follower.Group().Client.Status(DiaryCluster.Limit));
-        Assert.Equal(areOthersOld, status.Symptoms.Any(one => one.Code == ProblemCode.EffectsUnrecorded));
+        Assert.DoesNotContain(status.Symptoms, one => one.Code == ProblemCode.EffectsUnrecorded);
     }
 
     [Theory]

@@ -75,21 +75,6 @@ public sealed class TimeOfDaySpecs : IDisposable
     }
 
     [Fact]
-    public void The_first_of_many_commands_raises_the_level_of_the_library()
-    {
-        _cluster.Pass(2);
-        Assert.Equal(0, Status.Configuration.LibraryLevel);
-        var client = ClientAt(_cluster.WaitForLeader());
-
-        _cluster.Wait(_cluster.Start(() => Task.WhenAll(Enumerable.Range(0, 20).Select(number =>
-            number % 5 == 3 ? client.Send(new Dated($"{number}")) : (Task)client.Send(new Plain($"{number}"))))));
-
-        Assert.Equal((20, 20), (Agreed().Count, Agreed().DistinctBy(note => note.Text).Count()));
-        Assert.Equal(FeatureLevel.Records, Status.Configuration.LibraryLevel);
-        Assert.Empty(_cluster.Log);
-    }
-
-    [Fact]
     public void A_timer_can_be_the_first_to_read_the_time()
     {
         Send(new Delay("a", 1));

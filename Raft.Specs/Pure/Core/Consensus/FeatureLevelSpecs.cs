@@ -28,8 +28,9 @@ public sealed class FeatureLevelSpecs
     [InlineData("learner", 0, false, true)]
     [InlineData("learner", 0, true, false)]
     [InlineData("learner", 1, false, false)]
-    [InlineData("voter", 0, false, false)]
-    public void A_member_that_was_added_and_has_never_run_blocks_no_command(
+    [InlineData("voter", 0, false, true)]
+    [InlineData("voter", 1, false, false)]
+    public void A_member_that_has_never_run_blocks_no_command(
         string role, long disk, bool hasAnswered, bool isAccepted)
     {
         var ledger = new Ledger();
@@ -75,33 +76,6 @@ public sealed class FeatureLevelSpecs
         Assert.Equal([EntryKind.Level, EntryKind.Command, EntryKind.Command], tail.Select(entry => entry.Kind));
         Assert.Equal(New, leader.Replica.Ledger.Configuration.Level);
         Assert.Equal(3, leader.Replica.Ledger.Configuration.Members.Count);
-    }
-
-    [Fact]
-    public void A_command_of_the_second_version_needs_members_that_know_it_and_can_still_read_the_log()
-    {
-        var leader = LeaderOf(New);
-        Tell(leader, Other, New);
-        leader.On(new Received(Third, Answer(leader)), Later);
-
-        Assert.Equal([Third], Assert.IsType<CommandAnswer.NeedsUpgrade>(Propose(leader, 1)).Nodes);
-        Assert.Null(Propose(leader, 0));
-
-        leader.On(new Received(Third, Answer(leader)) { Epoch = 0 }, Later);
-        Assert.Null(Propose(leader, 1));
-        Assert.Equal((1, EntryKind.Configuration), (
-            leader.Replica.Ledger.Configuration.Level, leader.Replica.Ledger.TailAfter(0)[^1].Kind));
-    }
-
-    /// <summary>The first version returns after users or quotas exist.</summary>
-    [Fact]
-    public void A_candidate_that_cannot_read_the_log_gets_no_vote()
-    {
-        var voter = new Follower(LeaderOf(New, ofTheLog: 1).Replica, Start);
-        var request = new RequestVote(9, 9, 9);
-
-        Assert.False(voter.On(new Received(Other, request), Later).Sent<VoteReply>(Other).Granted);
-        Assert.True(voter.On(new Received(Third, request) { Epoch = 0 }, Later).Sent<VoteReply>(Third).Granted);
     }
 
     [Fact]
@@ -156,34 +130,48 @@ public sealed class FeatureLevelSpecs
     }
 
     [Fact]
-    public void A_member_that_cannot_read_the_log_gets_heartbeats_and_no_entries()
+    public void The_leader_raises_the_level_of_the_library_once_all_members_know_it()
     {
         var leader = LeaderOf(New, ofTheLog: New);
-        Tell(leader, Other, New);
-
-        var refusal = new AppendReply(leader.Replica.Ledger.Term, false, 1, 0, 1, 1, 1);
-        var turn = leader.On(new Received(Third, refusal), Later);
-        var heartbeat = leader.On(HeartbeatDue.Instance, Later + TimeSpan.FromSeconds(1));
-
-        Assert.Contains(turn.Decisions, decision => decision is Decision.MemberTooOld { Member.Value: "n3" });
-        Assert.Empty(heartbeat.Sent<AppendEntries>(Third).Entries);
-    }
-
-    [Fact]
-    public void The_level_of_the_library_waits_for_all_members_and_for_a_command_that_needs_it()
-    {
-        var leader = LeaderOf(New, ofTheLog: New);
-        Tell(leader, Other, New, library: 1);
+        Tell(leader, Other, New, FeatureLevel.KnownLibrary);
         Tell(leader, Third, New);
+        Heartbeats(leader, from: 0);
         Assert.Equal([Third], Assert.IsType<CommandAnswer.NeedsUpgrade>(Propose(leader, 0, library: 1)).Nodes);
-
-        Tell(leader, Third, New, library: 1);
-        Assert.Null(Propose(leader, 0));
         Assert.Equal(new FeatureLevel(New, 0), leader.Replica.Ledger.Configuration.Levels);
 
-        Assert.Null(Propose(leader, 0, library: 1));
+        Tell(leader, Third, New, FeatureLevel.KnownLibrary);
+        Heartbeats(leader, from: 10);
+
         var raise = leader.Replica.Ledger.TailAfter(0)[^1];
-        Assert.Equal((EntryKind.LibraryLevel, new FeatureLevel(New, 1)), (raise.Kind, raise.Configuration!.Levels));
+        Assert.Equal(
+            (EntryKind.LibraryLevel, new FeatureLevel(New, FeatureLevel.KnownLibrary)),
+            (raise.Kind, raise.Configuration!.Levels));
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void For_the_library_a_voter_that_has_never_answered_counts_as_the_floor(int level, bool isAccepted)
+    {
+        var ledger = new Ledger();
+        ledger.Apply(new NodeBootstrapped("c", Me, 1, Voters(2)));
+        var levels = new FeatureLevels(Me, ledger, new(New, 3)) { Floor = new(0, 2) };
+
+        Assert.Equal(isAccepted, levels.Refuse(new(0, level), isNewLeader: false) is null);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_new_history_begins_with_the_library_of_those_that_found_it(int ofOther)
+    {
+        var ledger = new Ledger();
+        ledger.Apply(new NodeBootstrapped("c", Me, 1, Voters(3)));
+        var levels = new FeatureLevels(Me, ledger, new(New, 3)) { Floor = new(1, 2) };
+
+        levels.Heard(new Received(Other, new RequestVote(1, 1, 1)) { Level = New, LibraryLevel = ofOther });
+
+        Assert.Equal(new FeatureLevel(1, ofOther), levels.OfNewHistory);
     }
 
     [Fact]
@@ -203,21 +191,6 @@ public sealed class FeatureLevelSpecs
             [FeatureLevel.KnownLibrary, 1, 1], members.Members.Values.Select(member => member.LibraryLevel));
     }
 
-    [Fact]
-    public void A_version_without_the_level_of_the_library_gets_no_entries_and_no_vote()
-    {
-        var leader = LeaderOf(New, libraryOfTheLog: 1);
-        Tell(leader, Other, New, library: 1);
-        var refusal = new AppendReply(leader.Replica.Ledger.Term, false, 1, 0, 1, 1, 1);
-
-        var turn = leader.On(new Received(Third, refusal) { Level = New }, Later);
-        var vote = new Follower(leader.Replica, Start)
-            .On(new Received(Third, new RequestVote(9, 9, 9)) { Level = New }, Later + Later);
-
-        Assert.Contains(turn.Decisions, decision => decision is Decision.MemberTooOld { Member.Value: "n3" });
-        Assert.False(vote.Sent<VoteReply>(Third).Granted);
-    }
-
     /// <summary>A leader of three whose own disk and members are known.</summary>
     private static Leader LeaderOf(int level, int ofTheLog = 0, int libraryOfTheLog = 0)
     {
@@ -231,6 +204,16 @@ public sealed class FeatureLevelSpecs
             level: new(level, FeatureLevel.KnownLibrary)));
         leader.Replica.Levels.Forget();
         return leader;
+    }
+
+    /// <summary>Lets the leader record the members' levels, commit that, and then raise the log.</summary>
+    private static void Heartbeats(Leader leader, int from)
+    {
+        foreach (var second in Enumerable.Range(from, 2))
+        {
+            Tell(leader, Other, New, FeatureLevel.KnownLibrary);
+            Done(leader.On(HeartbeatDue.Instance, Later + TimeSpan.FromSeconds(second)));
+        }
     }
 
     /// <summary>A member acknowledges the whole log, and tells its level.</summary>

@@ -5,11 +5,11 @@ using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Specs.Pure.Core.Driver;
 
-/// <summary>The feature level of the library stays with the data, and version 0.3.0 cannot overlook it.</summary>
+/// <summary>The feature level of the library stays with the data.</summary>
 public sealed class LibraryLevelSpecs
 {
     private static readonly Member Me = new(new NodeId("n1"), "h:1");
-    private static readonly FeatureLevel Raised = new(0, FeatureLevel.Stamps);
+    private static readonly FeatureLevel Raised = new(0, FeatureLevel.KnownLibrary);
 
     [Fact]
     public void A_restore_of_a_backup_keeps_it()
@@ -20,21 +20,6 @@ public sealed class LibraryLevelSpecs
             new([Me]), default);
 
         Assert.Equal(Raised, restored.Snapshot.Configuration.Levels);
-    }
-
-    [Theory]
-    [InlineData(FeatureLevel.Restarts, 0)]
-    [InlineData(FeatureLevel.Jumps, FeatureLevel.Jumps)]
-    public void A_restore_keeps_out_versions_that_would_not_jump_unless_a_member_had_one(int told, int needed)
-    {
-        var backup = SnapshotAt(default);
-        var members = ClusterConfiguration.Of(Me with { Levels = new(0, told) });
-
-        var restored = RestoredRecord.Of(
-            backup with { Snapshot = backup.Snapshot with { Configuration = members } },
-            new("c", Me.Node, 2, ClusterConfiguration.Empty), new([Me]), default);
-
-        Assert.Equal(needed, restored.Snapshot.Configuration.LibraryLevel);
     }
 
     [Fact]

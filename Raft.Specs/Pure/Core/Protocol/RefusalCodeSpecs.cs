@@ -7,17 +7,14 @@ namespace Raft.Specs.Pure.Core.Protocol;
 public sealed class RefusalCodeSpecs
 {
     [Theory]
-    [InlineData("in other words", RefusalCode.TooLarge, RefusalCode.TooLarge)]
-    [InlineData("in other words", RefusalCode.None, RefusalCode.None)]
-    [InlineData("the command has 9 bytes, and the limit is 8", RefusalCode.None, RefusalCode.TooLarge)]
-    [InlineData("the node was removed from the group: use another node", RefusalCode.None, RefusalCode.Removed)]
-    internal void A_refusal_keeps_its_code_and_that_of_an_older_peer_gets_one(
-        string reason, RefusalCode sent, RefusalCode expected)
+    [InlineData(RefusalCode.TooLarge)]
+    [InlineData(RefusalCode.None)]
+    internal void A_refusal_keeps_its_code(RefusalCode code)
     {
-        var refusal = new CommandAnswer.Refused(reason) { Code = sent };
+        var refusal = new CommandAnswer.Refused("no") { Code = code };
 
         var read = (ClientAnswer)RaftCodec.Decode(RaftCodec.ManifestOf(refusal), RaftCodec.Encode(refusal));
 
-        Assert.Equal((new CommandAnswer.Refused(reason), expected), (read, read.Code));
+        Assert.Equal((new CommandAnswer.Refused("no"), code), (read, read.Code));
     }
 }

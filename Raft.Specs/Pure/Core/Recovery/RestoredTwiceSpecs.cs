@@ -18,14 +18,6 @@ public sealed class RestoredTwiceSpecs
     private static readonly DateTimeOffset Tuesday = new(2026, 12, 22, 9, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void A_node_of_the_first_restore_accepts_nothing_from_the_second()
-    {
-        var (first, second) = (Restored(Third, Tuesday, true), Restored(Me, Tuesday.AddSeconds(1), true));
-
-        Assert.True(first.IsOtherEpoch(second.Epoch));
-    }
-
-    [Fact]
     public void Restores_with_other_members_have_other_epochs()
     {
         static long EpochOf(Member[] members) =>
@@ -40,7 +32,7 @@ public sealed class RestoredTwiceSpecs
     {
         var demanding = RestoredRecord.Of(Backup, Disk(Me), new(Members), Tuesday, numbering: new(Least: 77));
 
-        Assert.True(Restored(Third, Tuesday, false).IsOtherEpoch(demanding.Snapshot.Configuration.Epoch));
+        Assert.True(Restored(Third, Tuesday).IsOtherEpoch(demanding.Snapshot.Configuration.Epoch));
     }
 
     [Fact]
@@ -71,7 +63,7 @@ public sealed class RestoredTwiceSpecs
     [Fact]
     public void Without_a_common_time_a_node_of_the_first_restore_still_applies_nothing_wrong()
     {
-        var (first, second) = (Restored(Third, Tuesday, false), Restored(Me, Tuesday.AddSeconds(20), false));
+        var (first, second) = (Restored(Third, Tuesday), Restored(Me, Tuesday.AddSeconds(20)));
 
         var turn = Follower(first).On(HeartbeatOf(second), Start);
 
@@ -113,10 +105,10 @@ public sealed class RestoredTwiceSpecs
         };
     }
 
-    private static Ledger Restored(NodeId self, DateTimeOffset time, bool isShared)
+    private static Ledger Restored(NodeId self, DateTimeOffset time)
     {
         var ledger = new Ledger();
-        ledger.Apply(RestoredRecord.Of(Backup, Disk(self), new(Members), time, isShared ? time : null));
+        ledger.Apply(RestoredRecord.Of(Backup, Disk(self), new(Members), time));
         ledger.Apply(new TermStarted(ledger.Term + 1));
         var index = ledger.Log.LastIndex + 1;
         ledger.Apply(new EntriesAppended(index - 1, [Entry(index, ledger.Term)]));

@@ -179,20 +179,6 @@ public sealed class BudgetSpecs : IDisposable
     }
 
     [Fact]
-    public void Below_level_4_only_a_command_that_would_get_another_result_needs_that_level()
-    {
-        _store.Level = 3;
-        _store.Fill("a", 17, MiB);
-        _store.Run(Put("t") with { TimeToLiveMs = 1000 });
-
-        Assert.False(NeedsLevel4(Transaction.Of(Read("a00000"), Put("b"))));
-        Assert.False(NeedsLevel4(Transaction.Of(Put("b") with { Lease = 9 })));
-        Assert.True(NeedsLevel4(Transaction.Of(Read("a"))));
-        Assert.True(NeedsLevel4(Many(Enumerable.Repeat(Read("a00000"), 4))));
-        Assert.True(NeedsLevel4(Transaction.Of(Put("b") with { Lease = _store.Index * 128 })));
-    }
-
-    [Fact]
     public void A_result_from_before_level_4_that_is_too_large_is_dropped_after_its_writes()
     {
         _store.Level = 3;
@@ -213,8 +199,6 @@ public sealed class BudgetSpecs : IDisposable
         _store.Fill("a", 161, MiB, lease: 7);
         _store.Run(Put("kept"));
         var revoke = new KeyValueCommand.Revoke(7);
-        Assert.Equal(new(StoreLimits.SinceLevel, IsRequired: true), RequestOf(revoke));
-        Assert.Equal(new(StoreLimits.SinceLevel, IsRequired: true), RequestOf(new KeyValueCommand.EndLeases()));
 
         _store.Apply(revoke);
 
@@ -224,35 +208,6 @@ public sealed class BudgetSpecs : IDisposable
         restored.Restore(new MemoryStream(DurableStore.BytesOf(_store.Machine.Capture())), _store.Index);
         Assert.Equal(["kept"], restored.Capture().Select(item => item.Key));
     }
-
-    [Fact]
-    public void The_expiry_of_a_small_lease_does_not_raise_the_level_but_a_renewal_does()
-    {
-        _store.Level = 3;
-        _store.Apply(new KeyValueCommand.Grant(7, 1000));
-        _store.Fill("a", 3, lease: 7);
-
-        Assert.Equal(default, RequestOf(new KeyValueCommand.EndLeases()));
-        Assert.Equal(new(StoreLimits.SinceLevel), RequestOf(new KeyValueCommand.Renew([7])));
-    }
-
-    [Fact]
-    public void A_put_takes_the_limits_of_a_store_on_the_disk_also_if_the_leader_has_it_in_memory()
-    {
-        var put = KeyValueCodec.Encode(new KeyValueCommand.Put("a", new byte[1]));
-        using var leader = new KeyValueMachine();
-        Assert.Equal(default, leader.RequestLevel(put, logLevel: 2));
-
-        leader.Apply(new(1, 1) { Level = 2 }, KeyValueCodec.Encode(new KeyValueCommand.EndLeases()));
-
-        Assert.Equal((new(3), default), (leader.RequestLevel(put, logLevel: 2), leader.RequestLevel(put, logLevel: 3)));
-    }
-
-    private LevelRequest RequestOf(KeyValueCommand command) =>
-        _store.Machine.RequestLevel(KeyValueCodec.Encode(command), logLevel: 3);
-
-    private bool NeedsLevel4(Transaction transaction) =>
-        RequestOf(new KeyValueCommand.Execute(transaction)).IsRequired;
 
     private void IsRefused(StoreProblem problem, Transaction transaction)
     {

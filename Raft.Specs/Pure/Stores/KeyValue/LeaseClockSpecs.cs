@@ -17,8 +17,9 @@ public sealed class LeaseClockSpecs
 
         restored.Restore(new MemoryStream(DurableStore.BytesOf(first.Capture())), 2);
 
-        var answer = KeyValueCodec.DecodeAnswer(restored.Query(KeyValueCodec.Encode(new KeyValueQuery.Lease(7))));
-        Assert.Equal(5000, Assert.IsType<KeyValueAnswer.Leased>(answer).LeftMs);
+        var query = KeyValueCodec.Encode(new KeyValueQuery.LeaseTime(7, WithKeys: false));
+        var answer = KeyValueCodec.DecodeAnswer(restored.Query(query));
+        Assert.Equal(5000, Assert.IsType<KeyValueAnswer.LeaseTime>(answer).Lease.LeftMs);
     }
 
     [Theory]

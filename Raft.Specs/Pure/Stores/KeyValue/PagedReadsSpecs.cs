@@ -120,26 +120,6 @@ public sealed class PagedReadsSpecs
             Assert.IsType<KeyValueReply.Rejected>(Query(store, transaction)).Reason;
     }
 
-    [Fact]
-    public void Sorted_reads_have_the_same_results_when_the_client_sorts_for_nodes_below_level_4()
-    {
-        using var store = new TestStore();
-        var requests = new RandomRequests(new Random(1), () => store.Machine.Revision, isExtended: true);
-        for (var round = 0; round < 300; round++)
-        {
-            store.Apply(requests.Command());
-            var read = new Operation.Read(requests.Read(0));
-            var transaction = new Transaction([requests.Condition()], [read], [Many([read]).Then[0]]);
-            Assert.False(PlainTransaction.Of(transaction).IsExtended);
-
-            var plain = Assert.IsType<KeyValueAnswer.Executed>(store.Run(PlainTransaction.Of(transaction))).Result;
-
-            Assert.Equal(
-                StoreModel.Show(Assert.IsType<KeyValueAnswer.Executed>(store.Run(transaction)).Result.Results),
-                StoreModel.Show(PlainTransaction.Results(transaction, plain.Succeeded, plain.Results)!));
-        }
-    }
-
     private static KeyValueReply Query(TestStore store, Transaction transaction) =>
         Pages.Read(store.Machine, paged => paged.Read(transaction));
 

@@ -104,10 +104,8 @@ public sealed class ReadPinSpecs
         Assert.IsType<KeyValueAnswer.Rejected>(KeyValueCodec.DecodeAnswer(store.Machine.Query(page)));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_read_is_whole_on_a_node_that_is_behind_or_has_no_pins(bool isOld)
+    [Fact]
+    public async Task A_read_is_whole_on_a_node_that_is_behind()
     {
         using var store = new TestStore();
         using var behind = new TestStore();
@@ -119,10 +117,7 @@ public sealed class ReadPinSpecs
         Assert.Equal(3, Assert.IsType<KeyValueReply.Ranged>(reply).Result.Items.Count);
 
         Task<ReadAnswer> Ask(ClientRead read, CancellationToken _) => Task.FromResult<ReadAnswer>(new ReadAnswer.Value(
-            isOld && KeyValueCodec.DecodeQuery(read.Query, out var _) is KeyValueQuery.PinnedPage
-                ? KeyValueCodec.Encode(new KeyValueAnswer.Unreadable("this node does not know kind 25"))
-                : (!isOld && read.Consistency == ReadConsistency.Stale ? behind : store).Machine.Query(read.Query),
-            0));
+            (read.Consistency == ReadConsistency.Stale ? behind : store).Machine.Query(read.Query), 0));
     }
 
     private static string Text(KeyValueReply reply) => reply is KeyValueReply.Ranged read

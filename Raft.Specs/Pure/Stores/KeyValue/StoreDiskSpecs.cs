@@ -223,8 +223,8 @@ public sealed class StoreDiskSpecs : IDisposable
         Commit();
         Run(Put("left"), Leased("memory"), new Operation.Delete(KeyRange.Of("gone")));
 
-        var query = KeyValueCodec.Encode(new KeyValueQuery.Lease(7));
-        var lease = Assert.IsType<KeyValueAnswer.Leased>(KeyValueCodec.DecodeAnswer(_machine.Query(query)));
+        var query = KeyValueCodec.Encode(new KeyValueQuery.LeaseTime(7, WithKeys: true));
+        var lease = Assert.IsType<KeyValueAnswer.LeaseTime>(KeyValueCodec.DecodeAnswer(_machine.Query(query))).Lease;
         Assert.Equal(["disk", "memory"], lease.Keys.Select(key => Encoding.UTF8.GetString(key.Span)));
     }
 

@@ -87,17 +87,6 @@ public sealed class WideningSpecs : TableBench
     }
 
     [Fact]
-    public void Only_a_widening_that_is_stored_changes_the_format_of_the_catalog()
-    {
-        Deploy(release => release.Answers((Sum<int> _) => 0));
-        Deploy(release => release.Answers((Sum<long> _) => 0));
-        Assert.False(Engine.Binding.Catalog.HasChangedTypes);
-
-        DeployWide();
-        Assert.True(Engine.Binding.Catalog.HasChangedTypes);
-    }
-
-    [Fact]
     public void The_wider_release_knows_more()
     {
         var narrow = KnownNames.Of(Engine.Schema.Root);

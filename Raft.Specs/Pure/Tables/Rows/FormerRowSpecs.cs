@@ -156,7 +156,7 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
             Append(() => Enumerable.Range(1, 50).ToList().ForEach(key => _items.Set(key, new(0, "new")))).Payload,
             Index - 1);
 
-        Assert.InRange(result.Write(withFormerRows: true).Length, 0, result.Rows.Sum(TableResult.SizeOf));
+        Assert.InRange(result.Write().Length, 0, result.Rows.Sum(TableResult.SizeOf));
     }
 
     private static TableEngine NewFollower() => new OpenTables(release => release.Has<int, Item>()).Engine;

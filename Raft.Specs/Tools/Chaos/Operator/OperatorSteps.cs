@@ -95,15 +95,14 @@ internal sealed class OperatorSteps(
             : WaitingAlone(books.Restore(backup, [node]), node));
     }
 
-    /// <summary>Restores any earlier backup on each member, with or without the options of earlier versions.</summary>
+    /// <summary>Restores any earlier backup on each member, with or without a list of the members.</summary>
     public async Task RestoreEach()
     {
         var backup = await AnyBackup();
-        string[] time = random.Next(2) == 0 ? [] : ["--at", $"{DateTime.UtcNow:s}"];
         var isNamed = random.Next(2) == 0 || cluster.HasAutopilot;
         string[] members = isNamed ? ["--members", Nodes.Named(cluster.Members)] : [];
-        say($"restores {string.Join(' ', [Path.GetFileName(backup.File), .. time, .. members.Take(1)])} on each node");
-        await books.Follow(books.Restore(backup, [.. cluster.Members], [.. members, .. time]));
+        say($"restores {string.Join(' ', [Path.GetFileName(backup.File), .. members.Take(1)])} on each node");
+        await books.Follow(books.Restore(backup, [.. cluster.Members], members));
     }
 
     public async Task Recover()

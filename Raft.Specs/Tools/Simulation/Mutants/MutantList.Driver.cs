@@ -263,14 +263,14 @@ internal static partial class MutantList
         new("never raises the feature level of the log", nameof(FeatureLevels),
             "=> !OfLog.Covers(needed);", "=> needed.Machine > 99;") { Seed = 9 },
         new("raises the library's level above a member's", nameof(FeatureLevels),
-            "missing = level.Beyond(OfLog);", "missing = level.Beyond(OfLog) with { Library = 0 };"),
-        new("appends a time of day before the library's level", nameof(BatchRehearsal),
-            "if (level > node.Ledger.Configuration.LibraryLevel)", "if (level < 0)"),
+            "missing = level.Beyond(OfLog);", "missing = level.Beyond(OfLog) with { Library = 0 };")
+        { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
         new("lowers the library's level when it raises the machine's", nameof(LogAppender),
             ".And(replica.Levels.OfLog)", "") { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
-        new("sends entries to a version without the library's level", nameof(FeatureLevels),
-            "Math.Min(OfLog.Library, FeatureLevel.Stamps)", "0")
-        { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
+        new("waits for a voter that has never started", nameof(FeatureLevels),
+            "aboveFloor.Library > 0 && ", "") { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
+        new("takes a voter that has never started for the newest library", nameof(FeatureLevels),
+            "aboveFloor.Library > 0", "aboveFloor.Library < 0") { IsForSpecs = true, Spec = nameof(FeatureLevelSpecs) },
         new("believes its own time of day", nameof(WallClock), "offsetMs) ? 1 : 0)", "offsetMs) ? 1 : 1)"),
         new("trusts the levels from before its election", nameof(Candidate), "replica.Levels.Forget();", "")
         {

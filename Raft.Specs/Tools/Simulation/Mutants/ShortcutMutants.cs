@@ -58,7 +58,5 @@ internal static class ShortcutMutants
             "Position < _orderedAt", "Position < 0") { Spec = nameof(WrongRowSpecs) },
         new("shortcuts: a leader's wrong row spoils a log backup", nameof(RolledTables),
             "hash == Head.StateHash", "hash == Head.Rows.Hash") { Spec = nameof(RollForwardSpecs) },
-        new("shortcuts: the new format does not wait for its level", nameof(BatchRehearsal),
-            "_ahead!.LibraryLevel >= FeatureLevel.FormerRows", "true") { Spec = Simulated },
     ];
 }
