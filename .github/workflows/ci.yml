@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
-          # The specs build the released versions from the history.
+          # The specs build the last release from the history.
           fetch-depth: 0
       - uses: ./.github/actions/as-root
         with:

@@ -94,7 +94,7 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
-          # The released versions are built from the history.
+          # The last release is built from the history.
           fetch-depth: 0
       - if: matrix.program
         uses: ./.github/actions/as-root

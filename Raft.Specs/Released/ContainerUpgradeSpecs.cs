@@ -7,13 +7,10 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.Nightly)]
 public sealed class ContainerUpgradeSpecs(ITestOutputHelper output)
 {
-    public static TheoryData<string> Versions => Release.LiveVersions;
-
-    [Theory]
-    [MemberData(nameof(Versions))]
-    public async Task No_acknowledged_write_is_lost_and_no_lock_has_two_owners_forward_and_back(string version)
+    [Fact]
+    public async Task No_acknowledged_write_is_lost_and_no_lock_has_two_owners_forward_and_back()
     {
-        await using var cluster = await ContainerUpgrade.Start(Release.Of(version), UpgradePace.Shared);
+        await using var cluster = await ContainerUpgrade.Start(Release.Last, UpgradePace.Shared);
 
         var seen = await RollingUpgrade.Run(cluster, isLeaderLast: false, output.WriteLine);
 

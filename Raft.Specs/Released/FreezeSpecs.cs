@@ -24,7 +24,13 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await Freezer.Freeze(release is null ? ProductBuild.Present : await release.Build(), levels, folder);
 
         await FrozenDataSpecs.AssertTheStoreOpens(folder);
-        await FrozenDataSpecs.AssertTheSamplesRead(folder);
+        await FrozenClusterSpecs.AssertServes(Path.Combine(folder, FrozenStore.Killed), nodes: 3);
+        await FrozenShopSpecs.AssertTheLogReplays(folder, FrozenShop.MachineBank);
+        await FrozenShopSpecs.AssertTheSnapshotsOpen(folder);
+        foreach (var stage in FrozenOrders.Stages)
+            await FrozenOrderSpecs.AssertContinues(folder, stage);
+        await FrozenOrderSpecs.AssertEachHistoryRestores(folder);
+        await FrozenOrderSpecs.AssertTheCorrectionsApply(folder);
         await FrozenMachineSpecs.AssertOpens(folder);
         await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
         await FrozenMachineSpecs.AssertTheSetOpens(folder);
@@ -40,7 +46,6 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);
         Assert.All(levels, level => FrozenLogSpecs.AssertReplays(folder, level, isOnDisk: false));
-        Assert.All(Release.Packages, name => Assert.True(File.Exists(Path.Combine(folder, $"{name}.api.txt")), name));
         if (release is not null)
             Folders.Copy(folder, release.Folder);
     }

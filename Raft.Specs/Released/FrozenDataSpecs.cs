@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol.Serialization;
 using Raft.Host.Nodes;
 using Raft.Host.Store;
 using Raft.Host.Users;
@@ -12,9 +13,11 @@ namespace Raft.Specs.Released;
 /// <summary>Data folders, backups and formats of released versions. freeze.sh made them; they never change.</summary>
 public sealed class FrozenDataSpecs
 {
-    public static TheoryData<string> Versions => Release.FrozenVersions;
+    public static TheoryData<string> Versions => Release.Versions;
 
     public static TheoryData<string> RestoredVersions => Release.Since("0.4.0");
+
+    private static string PresentExamples => Path.Combine(AppContext.BaseDirectory, "Protocol");
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -86,54 +89,35 @@ public sealed class FrozenDataSpecs
         Assert.Equal("node-1", Assert.Single(backup.Configuration.Members.Keys).Value);
     }
 
-    /// <summary>The present files may have more lines, but each line of a release is still there.</summary>
-    [Theory]
-    [InlineData("golden.txt")]
-    [InlineData("plain.txt")]
-    public void The_examples_of_a_format_only_grow(string file)
+    [Fact]
+    public void The_examples_of_each_stored_format_stay()
     {
-        var present = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Protocol", file)).ToHashSet();
-
-        foreach (var release in Release.Frozen.Where(one => one.Level > 0 && File.Exists(one.File(file))))
-            Assert.DoesNotContain(File.ReadLines(release.File(file)), line => !present.Contains(Renamed(line)));
-
-        // The line beside the bytes has the names of internal types and members, which are no part of the format.
-        static string Renamed(string line) => new System.Text.StringBuilder(line)
-            .Replace(" Hindrances = ", " Blockers = ").Replace(" Doubt = ", " Veto = ")
-            .Replace(" Witness = ReplayWitness ", " Digest = ReplayDigest ").Replace("ShardOrder {", "ReplicaRequest {")
-            .ToString();
+        var records = RaftCodec.Types.Select(type => type.Manifest).Where(one => !RaftCodec.Travels(one)).ToHashSet();
+        foreach (var folder in Release.All.Where(release => release.Level > 0).Select(release => release.Folder))
+        {
+            Assert.Empty(Examples(folder, "plain.txt").Except(Examples(PresentExamples, "plain.txt")));
+            Assert.Empty(Examples(folder, "golden.txt").Where(example => records.Contains(example[..2]))
+                .Except(Examples(PresentExamples, "golden.txt")));
+        }
     }
 
-    /// <summary>
-    /// The samples of each release ran once with its own library. With this library they must continue with that data.
-    /// </summary>
-    [Theory]
-    [MemberData(nameof(Versions))]
-    [Trait(SpecRun.Trait, SpecRun.All)]
-    public Task The_samples_of_a_release_read_their_data(string version) =>
-        AssertTheSamplesRead(Release.Of(version).Folder);
+    /// <summary>The last example of a message has all its fields. The earlier ones are from older senders.</summary>
+    [Fact]
+    public void The_messages_of_the_last_release_stay() => Assert.Empty(
+        Examples(Release.Last.Folder, "golden.txt").GroupBy(example => example[..2], (_, all) => all.Last())
+            .Except(Examples(PresentExamples, "golden.txt")));
 
-    internal static async Task AssertTheSamplesRead(string folder)
-    {
-        using var work = TempFolder.Create("frozen");
-        CopyDatabases(Path.Combine(folder, "embedded"), work);
-        var (program, config) = (Path.Combine(work, "Shop.dll"), Path.Combine(work, "shop.conf"));
-        OldProgramSpecs.Compile(folder, program);
-        File.WriteAllText(config, Freezer.SampleSettings(work));
-
-        await using var process = HostProcess.StartSpecs(UserProgram.Verb, program, config);
-
-        Assert.Equal(0, await process.Exit(ProcessCluster.MaxWait));
-        const string orders = "tea for ana, tea for bob, milk for eve";
-        Assert.Equal($"8; 2, 1, 1, {orders}, {orders}", process.Output.TrimEnd().Split('\n')[^1]);
-    }
+    /// <summary>Each has its bytes, and then their meaning. The names of internal members are no format.</summary>
+    private static IEnumerable<string> Examples(string folder, string file) =>
+        File.ReadLines(Path.Combine(folder, file)).Chunk(2).Select(
+            two => $"{two[0]} {two[1].Replace(" Witness = ReplayWitness ", " Digest = ReplayDigest ")}");
 
     private static void CopyDatabases(string from, string to)
     {
         foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
         {
             var name = Path.GetRelativePath(from, file);
-            if (!name.Contains(".db", StringComparison.Ordinal))
+            if (!name.Split(Path.DirectorySeparatorChar)[0].Contains(".db", StringComparison.Ordinal))
                 continue;
             var copy = Path.Combine(to, name);
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
@@ -141,15 +125,14 @@ public sealed class FrozenDataSpecs
         }
     }
 
-    private static List<string> KeysOf(string folder)
-    {
-        using var page = JsonDocument.Parse(File.ReadAllText(Path.Combine(folder, "keys.json")));
-        return
-        [
-            .. page.RootElement.GetProperty("items").EnumerateArray().Select(
-                item => $"{item.GetProperty("key")} = {item.GetProperty("value")} at {item.GetProperty("index")}"),
-        ];
-    }
+    internal static List<string> KeysOf(string folder) =>
+        KeysIn(JsonElement.Parse(File.ReadAllText(Path.Combine(folder, "keys.json"))));
+
+    internal static List<string> KeysIn(JsonElement page) =>
+    [
+        .. page.GetProperty("items").EnumerateArray().Select(
+            item => $"{item.GetProperty("key")} = {item.GetProperty("value")} at {item.GetProperty("index")}"),
+    ];
 
     private static List<string> Items(KeyValueMachine keys) =>
     [

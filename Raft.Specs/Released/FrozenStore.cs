@@ -6,13 +6,16 @@ using Raft.Specs.Tools.Released;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// Writes the frozen files of the store: the data of a node in memory, of one on the disk and of a restored one, a
-/// backup and a recording. If a release has a new kind of record, write one here before it is frozen.
+/// Writes the frozen files of the store: the data of a node in memory, of one on the disk and of a restored one,
+/// of a killed cluster, a backup and a recording. If a release has a new kind of record, write one here first.
 /// </summary>
 internal sealed class FrozenStore(ProcessCluster cluster)
 {
     /// <summary>The folder of the node that was restored from the backup.</summary>
     public const string Restored = "restored";
+
+    /// <summary>The folder of three nodes after <c>kill -9</c>.</summary>
+    public const string Killed = "killed";
 
     private const int RecordedFrames = 10;
 
@@ -44,15 +47,18 @@ internal sealed class FrozenStore(ProcessCluster cluster)
             await node.Send("POST", "/v1/snapshot");
             await node.WriteToTheLog();
         }, backup: Path.Combine(folder, "backup.raft"));
+        await WriteKilled(program, Path.Combine(folder, Killed));
     }
 
-    /// <summary>Prepares the only node of a cluster, with settings that all versions read.</summary>
-    public static ProcessCluster PrepareNode(string setting = "")
+    /// <summary>Prepares the only node of a cluster.</summary>
+    public static ProcessCluster PrepareNode(string setting = "") => Prepare(1, setting);
+
+    /// <summary>Prepares a cluster with the default id, which frozen data has.</summary>
+    public static ProcessCluster Prepare(int size, string setting = ProcessCluster.PatientElections)
     {
-        var cluster = ProcessCluster.Prepare(1);
-        File.WriteAllText(
-            Path.Combine(cluster.Folder, "members.conf"),
-            $"raft.members.node-1 = \"{cluster.PeerAddressOf(1)}\"\n{setting}");
+        var cluster = ProcessCluster.Prepare(size);
+        var members = Enumerable.Range(1, size).Select(n => $"raft.members.node-{n} = \"{cluster.PeerAddressOf(n)}\"");
+        File.WriteAllLines(Path.Combine(cluster.Folder, "members.conf"), [.. members, setting]);
         return cluster;
     }
 
@@ -71,6 +77,22 @@ internal sealed class FrozenStore(ProcessCluster cluster)
         cluster[1].CloseInput();
         Assert.Equal(0, await cluster[1].Exit(ProcessCluster.MaxWait));
         Folders.Copy(Path.Combine(cluster.Data, "node-1"), folder);
+        File.WriteAllText(Path.Combine(folder, "keys.json"), keys.GetRawText());
+    }
+
+    private static async Task WriteKilled(string program, string folder)
+    {
+        await using var cluster = Prepare(3);
+        foreach (var member in MixedCluster.Members)
+            cluster.StartProgram(member, program);
+        await cluster.Leader();
+        var node = new FrozenStore(cluster);
+        await node.Send("PUT", "/v1/kv/first", "in the snapshot");
+        await node.Send("POST", "/v1/snapshot");
+        await node.Send("PUT", "/v1/kv/last", "in the log");
+        var keys = await node.Send("GET", "/v1/kv?limit=100");
+        await Task.WhenAll(MixedCluster.Members.Select(member => cluster[member].Kill()));
+        Folders.Copy(cluster.Data, folder);
         File.WriteAllText(Path.Combine(folder, "keys.json"), keys.GetRawText());
     }
 

@@ -14,15 +14,11 @@ internal sealed class ReleasedMachine
     public ReleasedMachine(Assembly program)
     {
         var library = AssemblyLoadContext.GetLoadContext(program)!.LoadFromAssemblyName(new("Raft.Actors"));
-        _machine = Activator.CreateInstance(library.GetType(typeof(KeyValueMachine).FullName!, true)!, [null])!;
-        // The first version had only the keys.
-        if (program.GetTypes().SingleOrDefault(type => type.Name == "HostMachine") is { } host)
-        {
-            var view = host.GetConstructors()[0].GetParameters()[1].ParameterType.GetConstructors()[0];
-            _machine = Activator.CreateInstance(
-                host, _machine, view.Invoke([TimeProvider.System, .. new object?[view.GetParameters().Length - 1]]))!;
-        }
-
+        var keys = Activator.CreateInstance(library.GetType(typeof(KeyValueMachine).FullName!, true)!, [null]);
+        var host = program.GetTypes().Single(type => type.Name == "HostMachine");
+        var view = host.GetConstructors()[0].GetParameters()[1].ParameterType.GetConstructors()[0];
+        _machine = Activator.CreateInstance(
+            host, keys, view.Invoke([TimeProvider.System, .. new object?[view.GetParameters().Length - 1]]))!;
         _apply = _machine.GetType().GetMethod("Apply")!;
     }
 
@@ -32,10 +28,7 @@ internal sealed class ReleasedMachine
         var context = new AssemblyLoadContext(program);
         // Otherwise these would come from the specs' own build.
         foreach (var name in (string[])["Raft.Actors.dll", "Raft.AspNetCore.dll"])
-        {
-            if (Path.Combine(Path.GetDirectoryName(program)!, name) is var library && File.Exists(library))
-                context.LoadFromAssemblyPath(library);
-        }
+            context.LoadFromAssemblyPath(Path.Combine(Path.GetDirectoryName(program)!, name));
 
         context.Resolving += (_, name) =>
             Path.Combine(Path.GetDirectoryName(program)!, $"{name.Name}.dll") is var file && File.Exists(file)
@@ -47,7 +40,7 @@ internal sealed class ReleasedMachine
     public ReadOnlyMemory<byte> Apply(CommandContext at, ReadOnlyMemory<byte> command)
     {
         var context = Activator.CreateInstance(_apply.GetParameters()[0].ParameterType, at.Index, at.Term, at.ClockMs)!;
-        context.GetType().GetProperty("Level")?.SetValue(context, at.Level);
+        context.GetType().GetProperty("Level")!.SetValue(context, at.Level);
         return (ReadOnlyMemory<byte>)_apply.Invoke(_machine, [context, command])!;
     }
 

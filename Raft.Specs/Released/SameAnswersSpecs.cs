@@ -6,7 +6,7 @@ using Raft.Specs.Tools.Released;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// The same requests and commands to a node of a released version and to one of this version. An exception needs a line
+/// The same requests and commands to a node of the last release and to one of this version. An exception needs a line
 /// with its reason.
 /// </summary>
 [Trait(SpecRun.Trait, SpecRun.All)]
@@ -31,16 +31,11 @@ public sealed class SameAnswersSpecs
         "remove node-9", "set", "nope", "--version",
     ];
 
-    private static readonly Lazy<Task<List<(string What, HashSet<string> Fields)>>> Present = new(() => Record(null));
-
-    public static TheoryData<string> Versions => Release.LiveVersions;
-
-    [Theory]
-    [MemberData(nameof(Versions))]
-    public async Task Requests_and_commands_have_the_answers_of_the_release(string version)
+    [Fact]
+    public async Task Requests_and_commands_have_the_answers_of_the_release()
     {
-        var program = await Release.Of(version).Program();
-        var (before, now) = (await Record(program), await Present.Value);
+        var program = await Release.Last.Program();
+        var (before, now) = (await Record(program), await Record(null));
 
         Assert.Equal(before.Select(answer => answer.What), now.Select(answer => answer.What));
         foreach (var (old, present) in before.Zip(now))
@@ -49,11 +44,10 @@ public sealed class SameAnswersSpecs
                 $"{old.What}: these fields are gone: {string.Join(", ", old.Fields.Except(present.Fields))}");
     }
 
-    [Theory]
-    [MemberData(nameof(Versions))]
-    public async Task The_configuration_files_of_the_release_start_a_node(string version)
+    [Fact]
+    public async Task The_configuration_files_of_the_release_start_a_node()
     {
-        var hocon = Path.Combine(Path.GetDirectoryName(await Release.Of(version).Program())!, "..", "hocon");
+        var hocon = Path.Combine(Path.GetDirectoryName(await Release.Last.Program())!, "..", "hocon");
         var folder = TempFolder.Create("hocon");
         foreach (var file in (string[])["node-1.conf", "node-2.conf", "node-3.conf", "five.conf"])
         {

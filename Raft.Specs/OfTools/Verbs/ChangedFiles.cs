@@ -15,7 +15,7 @@ internal sealed class ChangedFiles(string root, string since)
 
     /// <summary>The changes that this run must check, or null if it must check everything.</summary>
     public static ChangedFiles? OfThisRun => SpecRun.IsCi
-        ? ForCi(Repository.Root, Environment.GetEnvironmentVariable(BaseVariable), Release.Last.Commit!)
+        ? ForCi(Repository.Root, Environment.GetEnvironmentVariable(BaseVariable), Release.Last.Commit)
         : SpecRun.IsWhole ? null : OfTheBranch(Repository.Root);
 
     /// <summary>The changed and the untracked files. The paths start at the root. Empty if git fails.</summary>

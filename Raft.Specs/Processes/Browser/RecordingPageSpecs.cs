@@ -49,7 +49,7 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
     public async Task A_recording_of_each_released_version_is_replayed()
     {
         var page = await demo.Open();
-        foreach (var release in Release.Frozen)
+        foreach (var release in Release.All)
         {
             await page.SetInputFilesAsync("#file", release.File("recording.jsonl"));
             await Wait.Until("it is replayed", async () => await DemoPage.Text(page, "#mode") == "replay");

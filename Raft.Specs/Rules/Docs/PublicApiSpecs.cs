@@ -12,8 +12,8 @@ namespace Raft.Specs.Rules.Docs;
 /// </summary>
 public sealed class PublicApiSpecs
 {
-    /// <summary>The files in <c>InProcess/Samples/</c> that the documents quote. A release freezes them.</summary>
-    internal static readonly string[] Samples =
+    /// <summary>The files in <c>InProcess/Samples/</c> that the documents quote.</summary>
+    private static readonly string[] Samples =
     [
         "Sample.cs", "BankSpecs.cs", "SharedState.cs", "ExclusiveWork.cs", "Hosted.cs", "Exclusive.cs", "Clerk.cs",
         "JobSpecs.cs", "Catalog.cs", "Fragments.cs", "Hall.cs", "MutableBank.cs",

@@ -38,7 +38,6 @@ public sealed class SiteSpecs
 
         Assert.Equal(16, site.Keys.Count(path => path.StartsWith("examples/", StringComparison.Ordinal)));
         TidySpecs.Nothing(pages.Keys.Where(path => path.Contains("/docs/", StringComparison.Ordinal)
-            && !pages[path].StartsWith("# Moved\n", StringComparison.Ordinal)
             && !site["manual/toc.yml"].Contains(path, StringComparison.Ordinal)));
     }
 

@@ -127,8 +127,7 @@ internal static class Measurements
             var rounds = verb.Number("--rounds", "N", "How often each load runs", 1, 100, usual: 3);
             return line => new EmbeddedWrites(others(line), rounds(line)).Run(part(line));
         }),
-        Named("released", "Upgrade from released versions, and run their clients.", "VERSION",
-            [.. Release.All.Select(release => release.Version)], ReleasedVerb.Run),
+        With("released", "Upgrade from the last release, and run its clients.", _ => _ => ReleasedVerb.Run()),
         Named("steps", "Measure the time and garbage of each step of a write.", "NAME", [],
             names => Task.FromResult(WriteStepsRun.Run(names))),
     ];

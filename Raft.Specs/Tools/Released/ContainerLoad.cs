@@ -7,7 +7,6 @@ namespace Raft.Specs.Tools.Released;
 /// <summary>
 /// Callers that count in a dictionary: each reads a number and writes the next one. Each has a number of its own, and
 /// all share one under a lock. So a lost write, or a lock with two owners, shows as a number that was written twice.
-/// Like <see cref="ContainerNode"/>, it uses only what all versions have.
 /// </summary>
 /// <param name="containers">The containers.</param>
 /// <param name="rest">A longer pause between two rounds of a caller.</param>

@@ -14,8 +14,6 @@ namespace Raft.Specs.Tools.Released;
 /// </summary>
 internal sealed class ContainerUpgrade : IUpgradeCluster
 {
-    private const int LevelOfCounters = 1;
-
     private readonly TempFolder _folder = TempFolder.Create("containers");
     private readonly int[] _ports = [.. MixedCluster.Members.Select(_ => FreePort.Next())];
     private readonly Dictionary<string, HostProcess> _programs = [];
@@ -89,20 +87,11 @@ internal sealed class ContainerUpgrade : IUpgradeCluster
         _appended.Add($"item {_appended.Count}");
         Assert.True((await Seen.Time(() => list.Append(_appended[^1]))).IsCommitted);
         Assert.Equal(_appended, (await Seen.Time(() => list.Items())).Value);
-        if (Release.Level >= LevelOfCounters)
-            Assert.Equal(_appended.Count, (await Seen.Time(() => containers.Counter("steps").Add())).Value);
+        Assert.Equal(_appended.Count, (await Seen.Time(() => containers.Counter("steps").Add())).Value);
 
         var learner = new Member(NameOf(4), "127.0.0.1:9");        // no process has this address
         Assert.IsType<CommandAnswer.Committed>(await Seen.Time(() => client.Members.AddLearner(learner, Patience)));
         Assert.IsType<CommandAnswer.Committed>(await Seen.Time(() => client.Members.Remove(learner.Node, Patience)));
-    }
-
-    public async Task TryLaterFeatures(int asked)
-    {
-        if (Release.Level >= LevelOfCounters)
-            return;
-        var counter = new ReplicatedContainers(_remote.Of(asked), Patience).Counter("steps");
-        Assert.IsType<CommandAnswer.NeedsUpgrade>((await Seen.Time(() => counter.Add())).Outcome);
     }
 
     public Task AssertSameState() => Wait.Until("for a hash of each node at the same index", async () =>

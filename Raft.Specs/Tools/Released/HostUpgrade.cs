@@ -1,7 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Protocol;
 using Raft.Actors.Replicated;
-using Raft.Actors.Store;
 using Raft.Specs.Tools.Chaos;
 using Raft.Specs.Tools.Fixtures;
 
@@ -10,9 +8,6 @@ namespace Raft.Specs.Tools.Released;
 /// <summary>Nodes of Raft.Host in an upgrade. Their clients use HTTP and Akka.Remote.</summary>
 internal sealed class HostUpgrade : IUpgradeCluster
 {
-    private const int LevelOfLocks = 1;
-    private const int LevelOfTransactions = 2;
-
     private static readonly TimeSpan LockTime = TimeSpan.FromMinutes(1);
 
     private readonly MixedCluster _cluster;
@@ -21,7 +16,6 @@ internal sealed class HostUpgrade : IUpgradeCluster
     private readonly RestartClients _clients;
     private readonly string _session;
     private readonly string _firstAnswer;
-    private readonly HashSet<int> _upgraded = [];
     private RemoteBench? _releasedClient;
 
     private HostUpgrade(Release release, UpgradePace pace, MixedCluster cluster, string session, string firstAnswer)
@@ -36,8 +30,6 @@ internal sealed class HostUpgrade : IUpgradeCluster
     public RequestTally Seen => _clients.Seen;
 
     private ProcessCluster Nodes => _cluster.Nodes;
-
-    private IEnumerable<HttpFeature> Later => HttpFeature.All.Where(feature => feature.Level > Release.Level);
 
     /// <summary>Starts three nodes of the released version, and their clients.</summary>
     public static async Task<IUpgradeCluster> Start(Release release, UpgradePace pace)
@@ -65,43 +57,17 @@ internal sealed class HostUpgrade : IUpgradeCluster
     public async Task Return(int node, bool isReleased)
     {
         await _cluster.Return(node, isReleased);
-        _ = isReleased ? _upgraded.Remove(node) : _upgraded.Add(node);
         await Nodes.Until($"node-{node} is ready", () => _clients.IsReady(Nodes.AddressOf(node)));
         Assert.Equal(_firstAnswer, await Seen.Time(() => WriteOnce(Nodes, node, _session)));
-        // A client can send a later feature to an old node too.
-        foreach (var feature in Later.Where(_ => isReleased))
-            Assert.Matches(": 40[045] ", await Use(feature, node) ?? $"{feature} has worked");
     }
 
     public async Task UseFeatures(int asked)
     {
-        // When all nodes are upgraded, a transaction raises the level of the log. A release below it has no way back.
-        var level = Release.Level < StoreLimits.KnownLevel && MixedCluster.Members.All(_upgraded.Contains)
-            ? Math.Min(Release.Level, LevelOfTransactions - 1)
-            : Release.Level;
-        foreach (var feature in HttpFeature.All.Where(feature => feature.Level <= level))
-            Assert.Null(await Use(feature, asked));
-        if (Release.Level >= LevelOfLocks)
-        {
-            var door = await Lock(asked);
-            var held = Assert.IsType<LockAnswer.Held>((await Seen.Time(() => door.TryAcquire(LockTime))).Value);
-            Assert.True((await Seen.Time(() => door.Release(held.Grant))).Value);
-        }
-    }
-
-    public async Task TryLaterFeatures(int asked)
-    {
-        foreach (var feature in Later)
-        {
-            var refusal = await Use(feature, asked);
-            Assert.Contains("cannot apply this command: upgrade all nodes", refusal, StringComparison.Ordinal);
-        }
-
-        if (Release.Level < LevelOfLocks)
-        {
-            var door = await Lock(asked);
-            Assert.IsType<CommandAnswer.NeedsUpgrade>((await Seen.Time(() => door.TryAcquire(LockTime))).Outcome);
-        }
+        foreach (var feature in HttpFeature.All)
+            Assert.Null(await Seen.Time(() => feature.Use(Nodes, asked, Seen.Requests)));
+        var door = await Lock(asked);
+        var held = Assert.IsType<LockAnswer.Held>((await Seen.Time(() => door.TryAcquire(LockTime))).Value);
+        Assert.True((await Seen.Time(() => door.Release(held.Grant))).Value);
     }
 
     public Task AssertSameState() => _cluster.AssertSameState();
@@ -135,9 +101,6 @@ internal sealed class HostUpgrade : IUpgradeCluster
         Assert.Equal(200, status);
         return body.ToString();
     }
-
-    private Task<string?> Use(HttpFeature feature, int asked) =>
-        Seen.Time(() => feature.Use(Nodes, asked, Seen.Requests));
 
     private async Task<ReplicatedLock> Lock(int asked)
     {

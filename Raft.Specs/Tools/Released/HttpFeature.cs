@@ -4,24 +4,23 @@ using Raft.Specs.Tools.Fixtures;
 namespace Raft.Specs.Tools.Released;
 
 /// <summary>A request for a feature of Raft.Host.</summary>
-/// <param name="Level">The feature level that it needs.</param>
 /// <param name="Method">The method.</param>
 /// <param name="Path">The path.</param>
 /// <param name="Body">The body. NUMBER is another number each time.</param>
-internal sealed record HttpFeature(int Level, string Method, string Path, string Body = "")
+internal sealed record HttpFeature(string Method, string Path, string Body = "")
 {
     /// <summary>The learner node-4 is added and removed. No process has its address.</summary>
     public static readonly IReadOnlyList<HttpFeature> All =
     [
-        new(0, "POST", "/v1/sessions"),
-        new(0, "POST", "/v1/members", """{"node":"node-4","address":"127.0.0.1:9","role":"learner"}"""),
-        new(0, "DELETE", "/v1/members/node-4"),
-        new(1, "PUT", "/v1/quotas", """{"prefix":"q/","bytes":1000}"""),
-        new(1, "POST", "/v1/users", """{"name":"user-NUMBER"}"""),
-        new(2, "POST", "/v1/txn", """{"then":[{"put":"one","value":"NUMBER"},{"put":"other","value":"NUMBER"}]}"""),
-        new(2, "PUT", "/v1/kv/ends?ttl=10m", "NUMBER"),
-        new(2, "POST", "/v3/lease/grant", """{"TTL":"600"}"""),
-        new(3, "POST", "/v3/auth/role/add", """{"name":"role-NUMBER"}"""),
+        new("POST", "/v1/sessions"),
+        new("POST", "/v1/members", """{"node":"node-4","address":"127.0.0.1:9","role":"learner"}"""),
+        new("DELETE", "/v1/members/node-4"),
+        new("PUT", "/v1/quotas", """{"prefix":"q/","bytes":1000}"""),
+        new("POST", "/v1/users", """{"name":"user-NUMBER"}"""),
+        new("POST", "/v1/txn", """{"then":[{"put":"one","value":"NUMBER"},{"put":"other","value":"NUMBER"}]}"""),
+        new("PUT", "/v1/kv/ends?ttl=10m", "NUMBER"),
+        new("POST", "/v3/lease/grant", """{"TTL":"600"}"""),
+        new("POST", "/v3/auth/role/add", """{"name":"role-NUMBER"}"""),
     ];
 
     /// <summary>Sends the request to a node. Returns null if it succeeds, and the answer if not.</summary>

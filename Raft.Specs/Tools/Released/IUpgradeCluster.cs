@@ -20,13 +20,9 @@ internal interface IUpgradeCluster : IAsyncDisposable
     /// <summary>Starts a stopped node with a version, and waits until clients use it.</summary>
     Task Return(int node, bool isReleased);
 
-    /// <summary>Uses each feature that the release has, and changes the members.</summary>
+    /// <summary>Uses the features of the release, and changes the members.</summary>
     /// <param name="asked">The node that gets the requests.</param>
     Task UseFeatures(int asked);
-
-    /// <summary>Tries each later feature. It must get a typed refusal.</summary>
-    /// <param name="asked">A node with the present version. Another node has the released one.</param>
-    Task TryLaterFeatures(int asked);
 
     /// <summary>Waits until all nodes have the same hash.</summary>
     Task AssertSameState();

@@ -3,8 +3,8 @@ namespace Raft.Specs.Tools.Released;
 /// <summary>Three processes that began with a release, and writers that record each acknowledgement.</summary>
 internal interface IWritingCluster : IAsyncDisposable
 {
-    /// <summary>The number of the leader.</summary>
-    Task<int> Leader();
+    /// <summary>The number of the leader of each group.</summary>
+    Task<List<int>> Leaders();
 
     /// <summary>Stops a node as a service manager does.</summary>
     Task Stop(int node);

@@ -57,25 +57,6 @@ internal sealed class MixedCluster : IAsyncDisposable
         await Nodes.Leader();
     }
 
-    /// <summary>Writes a backup with the program of the release.</summary>
-    public Task Backup(string file) =>
-        ProductBuild.Run(_released, "backup", file, "--nodes", Nodes.Nodes, "--token", Token, "--timeout", "30s");
-
-    /// <summary>Returns to a backup: stops all nodes, restores one, and starts the others empty.</summary>
-    public async Task Restore(string file, bool isReleased)
-    {
-        await Task.WhenAll(Members.Select(Stop));
-        Directory.Delete(Nodes.Data, recursive: true);
-        await ProductBuild.Run(
-            isReleased ? _released : ProductBuild.Present.Program,
-            "restore", file, "--config", Nodes.ConfigOf(1), "--data", Nodes.Data);
-        foreach (var node in Members)
-            Run(node, isReleased);
-        await Nodes.Until("all nodes are voters", async () =>
-            (await Task.WhenAll(Members.Select(Nodes.Status))).All(status => status?.Role is "leader" or "follower"));
-        await Nodes.Leader();
-    }
-
     /// <summary>All nodes have the same hash at an index that all of them have applied.</summary>
     public Task AssertSameState() => Nodes.Until("all nodes have the same state", async () =>
     {

@@ -25,14 +25,16 @@ internal sealed record ProductBuild(string Source, string Program, string Librar
     /// Returns the file for <c>dotnet</c>.
     /// </summary>
     /// <param name="folder">A new folder for it.</param>
-    /// <param name="main">Its class, with the method <c>Run(string)</c>.</param>
+    /// <param name="main">Its class, whose method <c>Run</c> takes the arguments.</param>
     /// <param name="others">The other classes that it needs. Each has a file of its name among the tools.</param>
     public string Compile(string folder, Type main, params Type[] others)
     {
         var here = Path.Combine(Repository.Root, "Raft.Specs", "Tools");
         var sources = others.Prepend(main).Select(type => type.Name.Split('`')[0]).Select(name =>
             File.ReadAllText(Directory.GetFiles(here, $"{name}.cs", SearchOption.AllDirectories).Single()));
-        return Compile(folder, main.Name, [.. sources, $"return await {main.FullName}.Run(args[0]);"]);
+        var arguments = main.GetMethod("Run")!.GetParameters().Select(one => $"args[{one.Position}]");
+        return Compile(
+            folder, main.Name, [.. sources, $"return await {main.FullName}.Run({string.Join(", ", arguments)});"]);
     }
 
     /// <summary>The same for the texts of any program, and the name of its assembly.</summary>

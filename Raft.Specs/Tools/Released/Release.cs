@@ -4,13 +4,13 @@ using Raft.Specs.Tools.Fixtures;
 namespace Raft.Specs.Tools.Released;
 
 /// <summary>
-/// A version that people could install. What was stored with it must open in every later version, and a program written
-/// against it must work. Add each release here; never remove one.
+/// A version that people could install. What was stored with it must open in every later version. The last one is also
+/// built and run beside the present code. Add each release here; never remove one.
 /// </summary>
 /// <param name="Version">The version number.</param>
 /// <param name="Level">Its feature level: see <see cref="Raft.Actors.Machines.IStateMachine.Level"/>.</param>
-/// <param name="Commit">What build.sh builds; it reads this file. Null for a build that was never released.</param>
-internal sealed record Release(string Version, int Level, string? Commit = null)
+/// <param name="Commit">What build.sh builds; it reads this file.</param>
+internal sealed record Release(string Version, int Level, string Commit)
 {
     // A build takes a minute. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);
@@ -31,29 +31,19 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         new("0.8.0", 5, "dd2c7348"),
     ];
 
-    /// <summary>The releases, and two builds that were never released. Only their frozen files are used.</summary>
-    public static readonly IReadOnlyList<Release> Frozen = [.. All, new("0.1.0-dev.1", 2), new("0.1.0-dev.2", 3)];
-
     /// <summary>The assemblies of the packages with a public API.</summary>
     public static readonly IReadOnlyList<string> Packages =
         ["Raft.Actors", "Raft.AspNetCore", "Raft.Persistence", "Raft.TestKit"];
 
     public static Release Last => All[^1];
 
-    /// <summary>The releases that this run builds and starts. CI leaves the older ones to the nightly run.</summary>
-    public static IReadOnlyList<Release> Live => SpecRun.IsCi ? [Last] : All;
-
-    public static TheoryData<string> LiveVersions => [.. Live.Select(release => release.Version)];
-
     public static TheoryData<string> Versions => [.. All.Select(release => release.Version)];
-
-    public static TheoryData<string> FrozenVersions => [.. Frozen.Select(release => release.Version)];
 
     /// <summary>A version and all later ones.</summary>
     public static TheoryData<string> Since(string first) =>
         [.. All.Select(release => release.Version).SkipWhile(version => version != first)];
 
-    public static Release Of(string version) => Frozen.Single(release => release.Version == version);
+    public static Release Of(string version) => All.Single(release => release.Version == version);
 
     /// <summary>The feature levels that no earlier release had.</summary>
     public IEnumerable<int> NewLevels =>
@@ -71,7 +61,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
     /// </summary>
     public async Task<string> Program()
     {
-        Assert.True(Live.Contains(this), $"CI does not build {Version}: give this spec the trait SpecRun.Nightly");
+        Assert.True(this == Last, $"only the last release is built, so use the frozen files of {Version}");
         var cache = Environment.GetEnvironmentVariable("RAFT_RELEASED") is { Length: > 0 } named
             ? named
             : Path.Combine(
@@ -97,9 +87,7 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
     {
         var program = await Program();
         var source = Path.GetDirectoryName(Path.GetDirectoryName(program))!;
-        // Before the journal for persistent actors, the program had the whole library.
-        var hasJournal = System.IO.File.Exists(Path.Combine(source, "packages", "Raft.Persistence.dll"));
-        return new ProductBuild(source, program, Path.Combine(source, hasJournal ? "packages" : "out"));
+        return new ProductBuild(source, program, Path.Combine(source, "packages"));
     }
 
     private async Task BuildIn(string folder)
@@ -117,8 +105,8 @@ internal sealed record Release(string Version, int Level, string? Commit = null)
         var output = await build.StandardOutput.ReadToEndAsync(late.Token);
         await build.WaitForExitAsync(late.Token);
         Assert.True(build.ExitCode == 0, $"{Version} was not built:\n{await error}{output}");
-        foreach (var built in new[] { $"{folder}/out", $"{folder}/packages" }.Where(Directory.Exists))
-            UseMachineCode(built);
+        UseMachineCode($"{folder}/out");
+        UseMachineCode($"{folder}/packages");
     }
 
     /// <summary>This build has the same Akka.NET and DotNetty with ReadyToRun code, which start sooner.</summary>

@@ -5,7 +5,7 @@ using Spectre.Console;
 namespace Raft.Specs.Tools.Released;
 
 /// <summary>
-/// <c>./raft measure released</c>: how long clients wait during an upgrade, and how fast clients of released versions
+/// <c>./raft measure released</c>: how long clients wait during an upgrade, and how fast clients of the last release
 /// are. Nothing else should use the machine.
 /// </summary>
 internal static class ReleasedVerb
@@ -15,16 +15,11 @@ internal static class ReleasedVerb
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns 0 if all promises are kept, and 1 if not.</summary>
-    public static async Task<int> Run(string[] versions)
+    public static async Task<int> Run()
     {
-        var isGood = true;
-        foreach (var release in Release.All.Where(one => versions.Length == 0 || versions.Contains(one.Version)))
-        {
-            isGood &= await ShowUpgrade("Raft.Host", HostUpgrade.Start(release, UpgradePace.Alone));
-            isGood &= await ShowUpgrade("programs", ContainerUpgrade.Start(release, UpgradePace.Alone));
-            isGood &= await ShowRates(release);
-        }
-
+        var isGood = await ShowUpgrade("Raft.Host", HostUpgrade.Start(Release.Last, UpgradePace.Alone));
+        isGood &= await ShowUpgrade("programs", ContainerUpgrade.Start(Release.Last, UpgradePace.Alone));
+        isGood &= await ShowRates(Release.Last);
         return isGood ? 0 : 1;
     }
 
@@ -34,7 +29,7 @@ internal static class ReleasedVerb
         var seen = await RollingUpgrade.Run(cluster, isLeaderLast: true, Terminal.Out.WriteLine);
         var isGood = seen.Failures.Count == 0 && seen.LongestPause <= MaxPause;
         Terminal.Out.WriteLine(
-            $"{name} from {cluster.Release.Version} and back: {seen}; at most {MaxPause.TotalSeconds} s is well",
+            $"{name} from {cluster.Release.Version}: {seen}; at most {MaxPause.TotalSeconds} s is well",
             isGood ? Style.Plain : new Style(Color.Red));
         return isGood;
     }

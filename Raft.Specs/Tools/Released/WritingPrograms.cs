@@ -13,10 +13,12 @@ internal sealed class WritingPrograms : IWritingCluster
     private readonly Dictionary<int, HostProcess> _running = [];
     private readonly ConcurrentQueue<string> _acknowledged = new();
     private readonly string _released, _present;
+    private readonly int _groups;
     private int _questions;
 
     private WritingPrograms(ProductBuild release, WritingNode.Kind kind)
     {
+        _groups = kind == WritingNode.Kind.Placed ? PlacedErrands.Shards : 1;
         _released = Compile(release, "released");
         _present = Compile(ProductBuild.Present, "present");
         int[] ports = [.. MixedCluster.Members.Select(_ => FreePort.Next())];
@@ -24,10 +26,15 @@ internal sealed class WritingPrograms : IWritingCluster
         {
             var data = Path.Combine(_folder, $"node-{node}").Replace('\\', '/');
             var members = string.Join(", ", ports.Select((port, i) => $"node-{i + 1} = \"127.0.0.1:{port}\""));
-            var settings = kind == WritingNode.Kind.Journal
-                ? $"{RaftPersistence.JournalId}.data-folder = \"{data}\"\n"
-                    + $"raft {{ node = node-{node}, members {{ {members} }} }}"
-                : EmbeddedNode.Configure(_folder, node - 1, ports);
+            var seeds = string.Join(", ", ports.Select(port => $"\"akka.tcp://shop@127.0.0.1:{port}\""));
+            var settings = kind switch
+            {
+                WritingNode.Kind.Journal => $"{RaftPersistence.JournalId}.data-folder = \"{data}\"\n"
+                    + $"raft {{ node = node-{node}, members {{ {members} }} }}",
+                WritingNode.Kind.Placed =>
+                    $"data = \"{data}\"\nraft.node = node-{node}\nakka.cluster.seed-nodes = [{seeds}]",
+                _ => EmbeddedNode.Configure(_folder, node - 1, ports),
+            };
             File.WriteAllText(ConfigOf(node), $$"""
                 akka {
                   loglevel = WARNING
@@ -42,7 +49,8 @@ internal sealed class WritingPrograms : IWritingCluster
         }
 
         string Compile(ProductBuild build, string name) => build.Compile(
-            Path.Combine(_folder, name), typeof(WritingNode), typeof(Errands), typeof(TableErrands), typeof(Scribe));
+            Path.Combine(_folder, name), typeof(WritingNode), typeof(Errands), typeof(TableErrands), typeof(Scribe),
+            typeof(PlacedErrands));
     }
 
     public static async Task<IWritingCluster> Start(Release release, WritingNode.Kind kind)
@@ -53,17 +61,17 @@ internal sealed class WritingPrograms : IWritingCluster
         return cluster;
     }
 
-    public Task<int> Leader() => Wait.For("one node leads", async () =>
+    public Task<List<int>> Leaders() => Wait.For("one node leads each group", async () =>
     {
         var leaders = new List<int>();
         foreach (var node in _running.Keys)
         {
-            if (await Ask(node, WritingNode.AskRole) is [nameof(NodeRole.Leader)])
-                leaders.Add(node);
+            var roles = await Ask(node, WritingNode.AskRole);
+            leaders.AddRange(roles.Where(role => role == nameof(NodeRole.Leader)).Select(_ => node));
         }
 
-        return leaders is [var leader] ? leader : (int?)null;
-    }, Logs);
+        return leaders;
+    }, leaders => leaders.Count == _groups);
 
     public Task Stop(int node) => End(node, async process =>
     {

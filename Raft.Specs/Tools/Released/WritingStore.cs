@@ -14,7 +14,7 @@ internal sealed class WritingStore(MixedCluster cluster, RestartClients clients)
         return new WritingStore(cluster, clients);
     }
 
-    public Task<int> Leader() => cluster.Nodes.Leader();
+    public async Task<List<int>> Leaders() => [await cluster.Nodes.Leader()];
 
     public Task Stop(int node) => cluster.Stop(node);
 

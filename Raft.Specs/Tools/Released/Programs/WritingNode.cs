@@ -11,11 +11,11 @@ using Raft.Persistence;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// A user's program with a node of <see cref="Errands"/>, of <see cref="TableErrands"/> or of the journal for
-/// persistent actors. It writes unique texts all the time, and prints each one that the group has promised to keep. It
-/// ends with its standard input.
+/// A user's program with a node of <see cref="Errands"/>, of <see cref="TableErrands"/>, of a placed set or of the
+/// journal for persistent actors. It writes unique texts all the time, and prints each one that a group has promised to
+/// keep. It ends with its standard input.
 /// </summary>
-internal sealed class WritingNode(ActorSystem system, string name, WritingNode.Kind kind)
+internal sealed class WritingNode(ActorSystem system, string name, WritingNode.Kind kind, PlacedErrands? host)
 {
     /// <summary>Begins a line with an acknowledged text.</summary>
     public const string Wrote = "wrote ";
@@ -27,8 +27,9 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30), Think = TimeSpan.FromMilliseconds(50);
 
-    private readonly RaftClient _client = kind switch
+    private readonly RaftClient? _client = kind switch
     {
+        Kind.Placed => null,
         Kind.Journal => RaftPersistence.Get(system).Client,
         Kind.Tables => RaftGroups.Get(system).Start(Errands.Group, () => new ErrandsWithFacts()).Client,
         _ => RaftGroups.Get(system)
@@ -37,19 +38,20 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
 
     private IActorRef? _scribe;
 
-    public enum Kind { Machine, Tables, Journal }
+    public enum Kind { Machine, Tables, Placed, Journal }
 
-    private IRaftClient<RaftMachine> Typed =>
-        kind == Kind.Tables ? _client.For<TableErrands>(MaxWait) : _client.For<Errands>(MaxWait);
+    /// <summary>A client of each group of this process.</summary>
+    private IEnumerable<RaftClient> Groups => host?.Replicas ?? [_client!];
 
     /// <param name="file">The configuration of its system, in which <c>kind</c> says what it runs.</param>
     public static async Task<int> Run(string file)
     {
         var config = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(file));
         var kind = Enum.Parse<Kind>(config.GetString("kind"));
-        using var system = ActorSystem.Create(
+        using var host = kind == Kind.Placed ? await PlacedErrands.Start(config) : null;
+        using var system = host?.System ?? ActorSystem.Create(
             "shop", kind == Kind.Journal ? config.WithFallback(RaftPersistence.DefaultConfig()) : config);
-        var node = new WritingNode(system, config.GetString("raft.node"), kind);
+        var node = new WritingNode(system, config.GetString("raft.node"), kind, host);
         using var end = new CancellationTokenSource();
         var writes = node.Write(end.Token);
         while (Console.ReadLine() is { } line)
@@ -65,12 +67,17 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
 
     private async Task<IEnumerable<string>> Answer(string question) => question switch
     {
-        AskRole => [$"{(await _client.Status(MaxWait)).Role}"],
+        AskRole => await Task.WhenAll(Groups.Select(async group => $"{(await group.Status(MaxWait)).Role}")),
         AskContent when kind == Kind.Journal => await system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier)
             .CurrentAllEvents().Select(one => $"{one.Event}").RunWith(Sink.Seq<string>(), system),
-        AskContent => (await Typed.TryRead(new Errands.AllNotes(), ReadConsistency.Stale)).Value ?? [],
+        AskContent => (await Task.WhenAll(Groups.Select(
+            group => Typed(group).TryRead(new Errands.AllNotes(), ReadConsistency.Stale))))
+            .SelectMany(notes => notes.Value ?? []),
         _ => [],
     };
+
+    private IRaftClient<RaftMachine> Typed(RaftClient group) =>
+        kind == Kind.Machine ? group.For<Errands>(MaxWait) : group.For<TableErrands>(MaxWait);
 
     private async Task Write(CancellationToken end)
     {
@@ -82,7 +89,7 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
                 var text = $"{name}-{run:n}-{number}";
                 await (kind == Kind.Journal ? Persist(text) : Send(text));
                 if (number % SnapshotEvery == 0)
-                    await _client.TakeSnapshot(MaxWait, CancellationToken.None);
+                    await Task.WhenAll(Groups.Select(group => group.TakeSnapshot(MaxWait, CancellationToken.None)));
             }
             catch (Exception failure) when (failure is RaftRequestException or RaftJournalException or AkkaException)
             {
@@ -104,8 +111,8 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
     // An acknowledged timer or effect is a promise of a later note.
     private async Task Send(string text)
     {
-        var errands = Typed;
-        if (kind == Kind.Tables)
+        var errands = host?.Client ?? Typed(_client!);
+        if (kind != Kind.Machine)
         {
             // The first command goes to every later leader too. Only its receipt keeps it from adding another note.
             await errands.Send(new TableErrands.NoteOnce($"{name}-first"));
@@ -121,7 +128,7 @@ internal sealed class WritingNode(ActorSystem system, string name, WritingNode.K
         Console.WriteLine($"{Wrote}delivered {text}");
     }
 
-    /// <summary>Its flags make a leader store facts beside the catalog, which a node of 0.7.0 must pass over.</summary>
+    /// <summary>Its flags make a leader store facts beside the catalog.</summary>
     private sealed class ErrandsWithFacts : TableErrands
     {
         public ErrandsWithFacts() => Table<long, FileAccess>("rights");

@@ -1,0 +1,43 @@
+using Akka.Actor;
+using Raft.Actors;
+using Raft.Actors.Machines;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using static Raft.Specs.Released.Stockroom;
+
+namespace Raft.Specs.Released;
+
+/// <summary>Rows that 0.8.0 has filled. README.md says how each folder was made.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class FrozenFillSpecs
+{
+    [Theory]
+    [InlineData("fill-finished", 2)]
+    [InlineData("fill-overwritten", 3)]
+    public async Task A_release_that_succeeds_a_finished_fill_has_all_rows(string name, int version)
+    {
+        var frozen = Release.Of("0.8.0").File(name);
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(frozen, folder);
+        using var system = ActorSystem.Create("shop", FrozenWriter.Settings(folder));
+
+        var rows = await RaftGroups.Get(system).Start(FrozenStockroom.Group, () => new Successor(version)).Client
+            .For<Successor>(Wait.Limit).Read(new AllLabelled());
+        await system.Terminate();
+
+        Assert.Equal(File.ReadLines(Path.Combine(frozen, "rows.txt")), rows.Select(row => $"{row}"));
+    }
+
+    [RaftType("labelled")] private sealed record AllLabelled : IRaftQuery<RaftList<Labelled>>;
+
+    private sealed class Successor : TableErrands
+    {
+        public Successor(int version)
+        {
+            var items = Table<int, Labelled>("items");
+            Unrelated("command:stock");
+            Succeeds(version);
+            Query(RaftList<Labelled> (AllLabelled _) => [.. items.Seek().Select(item => item.Value)]);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Microsoft.CodeAnalysis;
+using Raft.Specs.Processes.Packages;
+using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
+using Raft.Specs.Tools.Verbs;
+
+namespace Raft.Specs.Released;
+
+/// <summary>The programs of the last release, from its own source, work with this version.</summary>
+[Trait(SpecRun.Trait, SpecRun.All)]
+public sealed class LastReleaseProgramSpecs
+{
+    /// <summary>The calls whose removal the changelog lists. Their lines are left out.</summary>
+    private static readonly string[] Breaks = ["Fill("];
+
+    /// <summary>The manual quotes these files. Those that need nothing of our specs are a user's code.</summary>
+    [Fact]
+    public async Task The_code_of_the_manual_compiles_and_passes_its_specs()
+    {
+        var folder = Path.Combine((await Release.Last.Build()).Source, "Raft.Specs", "InProcess", "Samples");
+        var sources = Directory.GetFiles(folder, "*.cs", SearchOption.AllDirectories).Select(File.ReadAllLines)
+            .Where(lines => !lines.Any(line => line.Contains(" Raft.Specs", StringComparison.Ordinal)))
+            .Select(lines => string.Join('\n', lines.Where(line => !Breaks.Any(line.TrimStart().StartsWith))));
+        using var image = new MemoryStream();
+
+        var made = Compiler.Compile("Manual", [.. sources]).Emit(image);
+
+        Assert.Empty(made.Diagnostics.Where(problem => problem.Severity == DiagnosticSeverity.Error));
+        image.Position = 0;
+        var specs = new AssemblyLoadContext("manual").LoadFromStream(image).GetTypes()
+            .SelectMany(type => type.GetMethods())
+            .Where(method => method.GetCustomAttribute<FactAttribute>() is { } and not TheoryAttribute).ToList();
+        Assert.NotEmpty(specs);
+        foreach (var spec in specs)
+        {
+            var instance = Activator.CreateInstance(spec.DeclaringType!);
+            using (instance as IDisposable)
+                await (spec.Invoke(instance, []) as Task ?? Task.CompletedTask);
+        }
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
+    public async Task The_samples_build_with_the_packages_of_this_version_and_pass_their_specs()
+    {
+        using var folder = new UserFolder();
+        await folder.PackAll(
+            ["Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Actors/Persistence", "Raft.Specs/TestKit"]);
+        Folders.Copy(Path.Combine((await Release.Last.Build()).Source, "Raft.Actors", "samples"), folder.Path);
+        Array.ForEach(Directory.GetFiles(folder.Path, "packages.lock.json", SearchOption.AllDirectories), File.Delete);
+        string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(folder.Path, "packages")}"];
+
+        await folder.Dotnet(["build", "Wallets", .. options]);
+        foreach (var specs in (string[])["Warehouse.Specs", "InMemory.Specs", "Accounts.Specs"])
+            Assert.Contains("Passed!", await folder.Dotnet(["test", specs, .. options]));
+    }
+}
