@@ -15,7 +15,7 @@ internal static class Roots
     public static (bool IsReplicated, Access Access)? HandlersOf(IMethodSymbol method) => Mistakes.NameOf(method) switch
     {
         Machine + ".Command" => (true, Access.Change),
-        Machine + ".Query" or TableCode.Machine + ".Fill" => (true, Access.Read),
+        Machine + ".Query" => (true, Access.Read),
         _ when AddsConversion(method) => (true, Access.Read),
         Machine + ".OnGivenUp" or Machine + ".OnFailed" => (false, Access.Read),
         Machine + ".Effect" => (false, Access.None),

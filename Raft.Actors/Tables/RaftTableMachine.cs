@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Linq.Expressions;
 using System.Text.Json;
 using Raft.Actors.Protocol;
 
@@ -151,31 +150,6 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// <param name="meanwhile">Its value in new data until the activation, for releases that still read it.</param>
     protected void Drop<T>(int version, string path, T meanwhile) =>
         _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
-
-    /// <summary>
-    /// Computes a property for each row. The work begins when you activate a version, and runs in the background. From
-    /// then on earlier releases are refused, because their new rows would lack the value. Prefer <c>Migrate</c>, with
-    /// which handlers never see a row that is not filled yet.
-    /// </summary>
-    /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
-    /// <param name="table">The table.</param>
-    /// <param name="property">Names a property of the row that has a default, usually null.</param>
-    /// <param name="value">Gets the key and the row, and returns the value. It can read tables.</param>
-    /// <param name="overwrite">
-    /// Whether to replace the value that a row has. Otherwise the fill stops at a row for which it computes another.
-    /// </param>
-    /// <exception cref="InvalidOperationException">The expression names no such property.</exception>
-    protected void Fill<TKey, TRow, TValue>(
-        int version, RaftTable<TKey, TRow> table, Expression<Func<TRow, TValue>> property,
-        Func<TKey, TRow, TValue> value, bool overwrite = false)
-        where TKey : notnull
-        where TRow : notnull
-    {
-        ArgumentNullException.ThrowIfNull(table);
-        ArgumentNullException.ThrowIfNull(property);
-        ArgumentNullException.ThrowIfNull(value);
-        _release.AddFill(version, table.Access, property, (key, row) => value((TKey)key, (TRow)row), overwrite);
-    }
 
     LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         new(FeatureLevel.Tables, IsRequired: true);

@@ -113,13 +113,13 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// </summary>
     public int StepsHash { get; }
 
-    /// <summary>The active and the newest version, and the running fills. The node adds the members.</summary>
+    /// <summary>The active and the newest version, and the running steps. The node adds the members.</summary>
     public RaftVersions Versions => TableReports.VersionsOf(_applied, _release);
 
     /// <summary>The stored bytes of the catalog; none without a replica.</summary>
     public ReadOnlyMemory<byte> Catalog => _applied.Binding.Catalog is { Revision: > 0 } own ? own.Write() : default;
 
-    /// <summary>Failed indexes, failing fills and blocked timers.</summary>
+    /// <summary>Failed indexes, failing jobs and blocked timers.</summary>
     public IEnumerable<Symptom> Symptoms =>
         TableReports.SymptomsOf(_applied).Concat(_blocked.Symptom is { } timer ? [timer] : []);
 
@@ -292,7 +292,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public InspectedTables Inspect(Stream image, params IReadOnlyList<ShardCatalog> shards) =>
         RestoredCatalog.Inspect(image, Schema, shards);
 
-    /// <summary>The problem of the build or the fill that would run next if there were room.</summary>
+    /// <summary>The problem of the build or the copy that would run next if there were room.</summary>
     public IEnumerable<Symptom> Paused(string why) => TableReports.PausedIn(_applied, why);
 
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>

@@ -25,11 +25,11 @@ internal static class TableReports
 
     public static IEnumerable<Symptom> SymptomsOf(TableState state) => state.Jobs.Where(job => job.IsStuck)
         .Take(MaxSymptoms)
-        .Select(job => (job.Kind == JobKind.Build
-            ? new Symptom(ProblemCode.IndexFailed, null, $"Rows violate the index {job.Subject}, so it is not in use.")
-            : new Symptom(CodeOf(job), null, $"The {job} cannot continue.")) with
+        .Select(job => job.Kind switch
         {
-            Detail = string.Join("; ", job.Problems),
+            JobKind.Unfilled => UnfinishedFills.SymptomOf(job),
+            JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it is not in use."),
+            _ => Stuck(job, $"The {job} cannot continue."),
         });
 
     public static IEnumerable<Symptom> PausedIn(TableState state, string why) => state.Jobs
@@ -56,6 +56,9 @@ internal static class TableReports
                [.. TableBrowser.ColumnsOf(shape)]),
     ];
 
+    private static Symptom Stuck(TableJob job, string sentence) =>
+        new(CodeOf(job), null, sentence) { Detail = string.Join("; ", job.Problems) };
+
     private static ProblemCode CodeOf(TableJob job) => job.Kind switch
     {
         JobKind.Build => ProblemCode.IndexFailed,
@@ -73,5 +76,6 @@ internal static class TableReports
             migration.Version > tables.Catalog.Version ? "not activated" : "waiting", null, []);
 
     private static TableWork Show(string name, string state, TableJob job) =>
-        new(name, job.IsStuck ? "failed" : state, job.RowsDone, [.. job.Problems]);
+        new(name, job.IsStuck ? "failed" : state, job.Kind == JobKind.Unfilled ? null : job.RowsDone,
+            [.. job.Problems]);
 }

@@ -52,9 +52,13 @@ public sealed class FrozenServiceSpecs
             Assert.Equal(1, await client.Send(new FrozenTables.Place("a", 1, Net: 10)));
             await Assert.ThrowsAsync<CommandFailedException>(() => client.Send(new FrozenTables.Place("d", 4, 10)));
             Assert.Equal(3, await client.Send(new FrozenTables.Place("e", 2, Net: 50)));
-            await Wait.For("the fill is complete", () => client.Versions(), versions => versions.Fills == 0);
 
-            Assert.Equal([new(5, 7, 20), new(10, 19, 10), new(50, 7, 2)], await client.Read(new FrozenTables.All()));
+            var rows = await client.Read(new FrozenTables.All());
+            Assert.Equal([(5, 7), (10, 19), (50, 7)], rows.Select(row => (row.Net, row.Vat)));
+            Assert.All(rows, row => Assert.Equal(100 / row.Net, row.Share ?? (100 / row.Net)));
+            Assert.Equal(
+                FrozenStockroomSpecs.HasFill(frozen),
+                group.Link.Tables!.Symptoms.Any(one => one.Sentence.Contains("fill of orders.Share")));
             var pending = Raft.AspNetCore.GroupSite.CoreOf(group)!.Applied.PendingWork;
             Assert.Equal((1, 2), (pending.TimerCount, pending.Effects.Count));
         });

@@ -3,6 +3,7 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
 using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Released;
 using static Raft.Specs.Released.FrozenStockroom;
@@ -14,14 +15,11 @@ namespace Raft.Specs.Released;
 [Trait(SpecRun.Trait, SpecRun.All)]
 public sealed class FrozenStockroomSpecs
 {
-    /// <summary>The rows that the first step of the fill has passed.</summary>
-    private const int Filled = 256;
-
     public static TheoryData<string> Versions => Release.Since("0.7.0");
 
     [Theory]
     [MemberData(nameof(Versions))]
-    public Task Receipts_answer_timers_ring_effects_run_and_the_fill_and_the_build_finish(string version) =>
+    public Task Receipts_answer_timers_ring_effects_run_the_build_finishes_and_a_fill_is_named(string version) =>
         AssertOpens(Release.Of(version).Folder);
 
     [Theory]
@@ -34,12 +32,14 @@ public sealed class FrozenStockroomSpecs
     public Task The_node_still_knows_its_journal_on_another_disk_and_refuses_a_longer_foreign_one(string version) =>
         AssertAnotherJournalIsRefused(Release.Of(version).Folder);
 
+    internal static bool HasFill(string frozen) => Path.GetFileName(frozen) is "0.7.0" or "0.8.0";
+
     internal static async Task AssertOpens(string frozen)
     {
         using var folder = TempFolder.Create("frozen");
         Folders.Copy(Path.Combine(frozen, Group), folder);
 
-        await AssertContinues(folder);
+        await AssertContinues(folder, HasFill(frozen));
     }
 
     internal static async Task AssertTheBackupRestores(string frozen)
@@ -54,7 +54,7 @@ public sealed class FrozenStockroomSpecs
             await system.Terminate();
         }
 
-        await AssertContinues(folder);
+        await AssertContinues(folder, HasFill(frozen));
     }
 
     internal static async Task AssertAnotherJournalIsRefused(string frozen)
@@ -78,13 +78,13 @@ public sealed class FrozenStockroomSpecs
         Assert.Contains($"is not the journal that raft-{Group}-node-1 has used", failure.Message);
     }
 
-    private static async Task AssertContinues(string folder)
+    private static async Task AssertContinues(string folder, bool hasFill)
     {
-        // Without room, the fill and the build stay where the release has left them.
+        // Without room, the build stays where the release has left it.
         await Use(folder, () => new Third(isMailDown: true), maxBytes: 1, async node =>
         {
             var client = node.For<Third>(Wait.Limit);
-            Assert.Equal(Items(Filled), await client.Read(new AllItems()));
+            Assert.Equal(Items(), await client.Read(new AllItems()));
             Assert.Equal([InLog, InSnapshot], await client.Read(new Errands.AllNotes()));
             var search = await node.For<Third>(TimeSpan.FromSeconds(3)).TryRead(new NumbersByOwner());
             Assert.Contains("items:Owner,Shelf", $"{search.Outcome}");
@@ -95,15 +95,20 @@ public sealed class FrozenStockroomSpecs
             Assert.Equal(1, await client.Send(new TableErrands.NoteOnce(InSnapshot)));
             Assert.Equal(2, await client.Send(new TableErrands.NoteOnce(InLog)));
             await AssertTheErrandsEnd(client);
-            await Wait.For("the fill is complete", () => client.Versions(), versions => versions.Fills == 0);
+            Assert.Equal(hasFill, NamesFill(await node.Status(Wait.Limit)));
+            await node.Execute(TableMessages.Request(TableRequestKind.AcceptFill, "items.Label"u8), Wait.Limit);
+            Assert.False(NamesFill(await node.Status(Wait.Limit)));
 
-            var items = Items(Rows);
+            var items = Items();
             Assert.Equal(items, await client.Read(new AllItems()));
             Assert.Equal(
                 Enumerable.Range(0, Rows).OrderBy(number => (items[number].Owner, items[number].Shelf)),
                 await client.Read(new NumbersByOwner()));
         });
     }
+
+    private static bool NamesFill(NodeStatus status) => status.Symptoms.Any(
+        one => one.Code == ProblemCode.FillFailing && one.Sentence.Contains("fill of items.Label"));
 
     private static async Task AssertTheErrandsEnd(IRaftClient<Third> client)
     {
@@ -118,12 +123,12 @@ public sealed class FrozenStockroomSpecs
         Assert.Equal(expected.Order(StringComparer.Ordinal), notes);
     }
 
-    private static List<Indexed> Items(int filled) =>
+    private static List<Indexed> Items() =>
     [
         .. from number in Enumerable.Range(0, Rows)
            let item = ItemOf(number)
            select new Indexed(
                item.Owner, number is 0 or Rows - 1 ? NewShelf : item.Shelf, item.Care,
-               number < filled ? LabelOf(number, item.Owner) : null),
+               number < LabelledRows ? LabelOf(number, item.Owner) : null),
     ];
 }

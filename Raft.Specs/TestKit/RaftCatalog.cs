@@ -31,7 +31,7 @@ public static class RaftCatalog
 
     /// <summary>
     /// Compares a release with the catalog in a backup, as a node does at its start. Then it runs the release's
-    /// migrations and fills on a scratch copy of all rows, in the folder for temporary files. It runs no handler.
+    /// migrations on a scratch copy of all rows, in the folder for temporary files. It runs no handler.
     /// <para>
     /// It only names on the console what a migration discards, and the rows that do not fit the release: those that it
     /// cannot read, that <c>back</c> fails on, or that have a null where the release declares none.
@@ -58,7 +58,7 @@ public static class RaftCatalog
     }
 
     /// <summary>
-    /// Lets a new group begin before the migrations, drops and fills of its release, as if that had just been rolled
+    /// Lets a new group begin before the migrations and drops of its release, as if that had just been rolled
     /// out. So a test can see what waits for the switch, and can call <c>Activate</c>. Without this, a new group begins
     /// at the newest version.
     /// </summary>

@@ -30,16 +30,19 @@ internal static class TablesApi
     }
 
     public static Task DropIndex(GroupSite site, HttpContext context) =>
-        ChangeIndex(site, context, TableRequestKind.DropIndex);
+        OrderByName(site, context, TableRequestKind.DropIndex);
 
     public static Task RebuildIndex(GroupSite site, HttpContext context) =>
-        ChangeIndex(site, context, TableRequestKind.RebuildIndex);
+        OrderByName(site, context, TableRequestKind.RebuildIndex);
+
+    public static Task AcceptFill(GroupSite site, HttpContext context) =>
+        OrderByName(site, context, TableRequestKind.AcceptFill);
 
     /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
     public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>
         site.Group.Link.Tables is not null || await Begin(site, context) is not null;
 
-    private static Task ChangeIndex(GroupSite site, HttpContext context, TableRequestKind kind) => Order(
+    private static Task OrderByName(GroupSite site, HttpContext context, TableRequestKind kind) => Order(
         site, context,
         TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!)));
 
@@ -52,7 +55,7 @@ internal static class TablesApi
                 new TablesChangedBody(done.Index), MachineJson.Bodies.TablesChangedBody);
     }
 
-    /// <summary>The problems of an index or a fill quote rows.</summary>
+    /// <summary>The problems of an index or a migration quote rows.</summary>
     private static TableSummary WithoutRows(TableSummary table) => table with
     {
         Indexes = [.. table.Indexes.Select(index => index with { Problems = [] })],

@@ -150,7 +150,7 @@ public sealed record RaftVersions(
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
-        : Fills > 0 ? " A migration or a fill is still running, so keep its Migrate or Fill in your code."
+        : Fills > 0 ? " A migration or a fill is still running, so keep its line in your code."
         : Fills == 0 && Active > 1 && coversAll && !HasReplacedSteps
             ? FormattableString.Invariant($" You can replace its steps in your code with Succeeds({Active}).")
         : Fills == 0 ? ""

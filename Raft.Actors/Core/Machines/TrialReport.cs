@@ -4,7 +4,7 @@ namespace Raft.Actors.Machines;
 
 /// <summary>How far a dry run of an activation has come, and what it has found.</summary>
 /// <param name="Progress">What it is doing, without any value of a row; null when it has ended.</param>
-/// <param name="Failures">The rows at which a migration or a fill would stop.</param>
+/// <param name="Failures">The rows at which a migration would stop.</param>
 /// <param name="Warnings">The rows that the release cannot read or write, or that have an undeclared null.</param>
 internal sealed record TrialReport(string? Progress, ImmutableArray<string> Failures, ImmutableArray<string> Warnings)
 {

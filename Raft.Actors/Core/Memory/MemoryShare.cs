@@ -37,7 +37,7 @@ internal enum Shortage
     /// <summary>Not memory: it would rather not lead, because it is stopping or slow.</summary>
     Reluctant = 8,
 
-    /// <summary>Its disk has no room for the builds and fills of tables.</summary>
+    /// <summary>Its disk has no room for the builds and migrations of tables.</summary>
     Disk = 16,
 
     /// <summary>Its disk has no room for more data.</summary>

@@ -17,7 +17,7 @@ internal sealed record TableColumn(string Name, string Type);
 /// <param name="Rows">The number of its rows.</param>
 /// <param name="Bytes">Their size, without indexes.</param>
 /// <param name="Indexes">Its indexes.</param>
-/// <param name="Work">The migrations, fills and erasures that have not ended.</param>
+/// <param name="Work">The migrations and erasures that have not ended, and unfinished fills.</param>
 /// <param name="Key">The type of its keys.</param>
 /// <param name="Columns">The properties of its rows.</param>
 internal sealed record TableSummary(

@@ -29,8 +29,8 @@ internal static class CatalogAdvice
             $"This release lacks the steps up to version {oldest}, which this data has not completed. Deploy the "
             + "release that has them, activate it, and wait until they are complete. That may take several releases.",
         OtherSteps(var version, var activated) =>
-            $"Version {version} was activated with {string.Join(", ", activated)}. Keep exactly these, in this order, "
-            + $"and give new steps the version {nextVersion}.",
+            $"Version {version} was activated with {(activated is [] ? "other steps" : string.Join(", ", activated))}. "
+            + $"Keep exactly its migrations and drops, in this order, and give new steps the version {nextVersion}.",
         UsedVersion(var step) =>
             $"Version {step.Version} has migrated {step.Path} already, so this release's migration would never run. "
             + $"Write Succeeds({nextVersion - 1}). Delete the migration if it is the old one, or else give it the "

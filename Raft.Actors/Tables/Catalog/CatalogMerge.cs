@@ -38,7 +38,7 @@ internal sealed class CatalogMerge
     public static (TableCatalog Next, ImmutableArray<CatalogDifference> Differences) Of(
         TableCatalog catalog, TableSchema release)
     {
-        // A new group has nothing to migrate, to drop or to fill.
+        // A new group has nothing to migrate or to drop.
         var schema = release.For(catalog);
         var start = catalog.Revision > 0 ? catalog
             : catalog with { Version = schema.Newest, CompleteVersion = schema.Newest, Steps = schema.Steps };
@@ -61,17 +61,23 @@ internal sealed class CatalogMerge
     {
         if (_schema.Newest < _catalog.Version)
             return new OlderVersion(_catalog.Version, _schema.Newest);
-        if (_schema.Oldest > _catalog.CompleteVersion)
+        if (_schema.Oldest > _catalog.Version || _catalog.Steps.Except(_schema.Steps).Any(step =>
+                step.Kind == StepKind.Migrate && step.Version > _catalog.CompleteVersion
+                && step.Version <= _schema.Oldest))
             return new SkippedSteps(_schema.Oldest);
         var done = _catalog.Steps.ToLookup(step => step.Version);
-        if (_schema.Steps.GroupBy(step => step.Version)
-            .FirstOrDefault(own => done.Contains(own.Key) && !own.SequenceEqual(done[own.Key])) is { } other)
+        if (_schema.Steps.GroupBy(step => step.Version).FirstOrDefault(own =>
+                (done.Contains(own.Key) || own.Key <= _schema.Oldest)
+                && !WithoutFills(own).SequenceEqual(WithoutFills(done[own.Key]))) is { } other)
             return new OtherSteps(other.Key, [.. done[other.Key]]);
         return _catalog.Steps.FirstOrDefault(step => step.Version <= _catalog.CompleteVersion
             && _schema.Steps.Contains(step) && step.HasLedTo(_schema.At(step.Version - 1).Root.Find(step.Path)))
             is { } used
             ? new UsedVersion(used)
             : null;
+
+        static IEnumerable<TableStep> WithoutFills(IEnumerable<TableStep> steps) =>
+            steps.Where(step => step.Kind != StepKind.Fill);
     }
 
     private TableCatalog Run()

@@ -13,7 +13,7 @@ internal static class RestoreNote
     {
         if (next.Version < release.Newest)
             yield return $"The backup has version {next.Version} of the tables. If a later one was active, activate it "
-                + "again at once: until then, the shard lacks its migrations, fills and drops, and a table with a new "
+                + "again at once: until then, the shard lacks its migrations and drops, and a table with a new "
                 + "key refuses requests.";
 
         var defaults = FirstDefaults.NewIn(backup.Root, next.Root).Select(one => $"{one.Path} = {one.Json}").ToList();

@@ -55,14 +55,6 @@ internal static class StoredJson
         }
     }
 
-    /// <summary>Whether a property of a complete row has the catalog's default.</summary>
-    public static bool HasDefault(ReadOnlyMemory<byte> complete, Shape row, string name)
-    {
-        var value = Parse(complete);
-        var place = new Place(row, row, null).VariantOf(value);
-        return place.Stored.Find(name) is { } part && IsDefault(value.GetProperty(name), place, part);
-    }
-
     /// <summary>
     /// Compares stored values. Unless it is exact, 1.0 equals 1.00. <c>Equals</c> cannot do this: it ignores a time's
     /// offset and a decimal's scale, and users override it.

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Linq.Expressions;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -9,10 +7,6 @@ namespace Raft.Actors.Machines;
 
 /// <summary>The <see cref="RaftOnceAttribute"/> of a command: the stored name of its property, and its time.</summary>
 internal sealed record OnceKey(string Property, long KeepMs);
-
-/// <summary>The code of a fill.</summary>
-internal sealed record TableFill(
-    TableAccess Table, string Column, FieldInfo Field, Func<object, object, object?> Value, bool Overwrites);
 
 /// <summary>Collects and checks what the constructor of a <see cref="RaftTableMachine"/> declares.</summary>
 internal sealed class TableRelease(Handlers handlers)
@@ -35,8 +29,6 @@ internal sealed class TableRelease(Handlers handlers)
 
     /// <summary>The idempotency keys, by the names of their commands.</summary>
     public Dictionary<string, OnceKey> OnceKeys { get; } = [];
-
-    public Dictionary<(int Version, string Path), TableFill> Fills { get; } = [];
 
     public LocalTimes LocalTimes { get; } = new();
 
@@ -115,19 +107,6 @@ internal sealed class TableRelease(Handlers handlers)
         _steps.Add(step);
     }
 
-    public void AddFill(
-        int version, TableAccess table, LambdaExpression property, Func<object, object, object?> value, bool overwrite)
-    {
-        var name = IndexedMembers.NameOf([property]);
-        var member = StoredRecord.Of(table.RowType).Members.FirstOrDefault(one => one.Declared.Name == name);
-        if (member is null || ColumnOf(table.Shape, member) is not { Default: not null } column)
-            throw new InvalidOperationException(
-                $"{property} must name a stored property of {table.RowType.Name} that has a default, such as = null. "
-                + "For a property of a nested record, fill the one that contains it");
-        AddStep(new(version, StepKind.Fill, column.PathIn(table.Name)));
-        Fills[(version, column.PathIn(table.Name))] = new(table, column.Name, member.Field, value, overwrite);
-    }
-
     /// <summary>The shape of a type, with a value as its default.</summary>
     public Shape DescribeValue(object? value, Type type, string place)
     {
@@ -142,11 +121,7 @@ internal sealed class TableRelease(Handlers handlers)
     {
         Shape[] messages = [.. handlers.All.Select(Describe)];
         ImmutableArray<TableStep> steps = [.. _steps.Concat(Migrations.Steps()).OrderBy(step => step.Version)];
-        var versions = steps.Select(step => step.Version).Distinct().ToList();
-        Require(
-            versions.SequenceEqual(Enumerable.Range(oldest + 1, versions.Count)),
-            $"The versions of migrations, drops and fills must count up from {oldest + 1}. If you have deleted those "
-            + "of a version, write Succeeds(thatVersion)");
+        CheckVersions([.. steps.Select(step => step.Version).Distinct()], oldest);
         Migrations.Check(_tables, _formers, _steps);
         var schema = Migrations.Versions.Prepend(0).Aggregate(default(TableSchema), Stage)!;
         var first = schema.At(0).Root.WithPaths().Select(part => part.Path).ToHashSet();
@@ -181,6 +156,20 @@ internal sealed class TableRelease(Handlers handlers)
                 Begins = begins,
             };
         }
+    }
+
+    /// <summary>
+    /// A version that had only fills has no line. <c>Succeeds</c> must name it or a later one, and the release keeps
+    /// the migrations up to there that are not complete. Without such a gap, a step up to that version is a slip.
+    /// </summary>
+    private static void CheckVersions(List<int> versions, int oldest)
+    {
+        var kept = versions.Count(version => version <= oldest);
+        Require(
+            versions.Skip(kept).SequenceEqual(Enumerable.Range(oldest + 1, versions.Count - kept))
+                && (kept == 0 || (versions[0] > 1 && versions[0] + kept <= oldest)),
+            $"The versions of migrations and drops must count up from {oldest + 1}. If you have deleted those of a "
+            + "version, write Succeeds(thatVersion)");
     }
 
     private static void Require(bool holds, string problem)

@@ -7,6 +7,8 @@ namespace Raft.Actors.Machines;
 internal enum StepKind : byte
 {
     Drop = 0,
+
+    /// <summary>Only stored data and nodes of version 0.8.0 have it: see <see cref="UnfinishedFills"/>.</summary>
     Fill = 1,
 
     /// <summary>A migration replaces, removes or creates the table. Version 0.7.0 cannot read it.</summary>
@@ -139,7 +141,7 @@ internal sealed record TableSchema(
     /// <summary>This schema and the earlier ones.</summary>
     public IEnumerable<TableSchema> Stages => Earlier?.Stages.Prepend(this) ?? [this];
 
-    public int Newest => Steps.IsEmpty ? Oldest : Steps[^1].Version;
+    public int Newest => Steps.IsEmpty ? Oldest : Math.Max(Oldest, Steps[^1].Version);
 
     /// <summary>See <see cref="TableEngine.StepsHash"/>. Nodes of all versions compare it, so it is frozen.</summary>
     public int HashOfSteps()

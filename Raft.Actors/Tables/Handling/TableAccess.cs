@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Text.Json;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -78,8 +77,6 @@ internal sealed class TableAccess(
         var stored = converter?.Former ?? this;
         stored.Store(tables, BoundIn(tables), name, json, old, converter?.Back(tables, old, row) ?? row);
         tables.Writes(stored.Shape);
-
-        UnfilledIn(tables)?.Add(this, name, old);
     }
 
     public bool Remove(object key)
@@ -101,7 +98,6 @@ internal sealed class TableAccess(
                     tables.RemovesHidden(rowType, path);    // the handler would move the row in its new form
             });
         tables.Replace(table, name, old, null);
-        UnfilledIn(tables)?.Add(this, name, old);
         return true;
     }
 
@@ -144,46 +140,7 @@ internal sealed class TableAccess(
             return converter.Read(tables, row);
         var table = BoundIn(tables);
         tables.Copying?.Seen.Add(row);
-        UnfilledIn(tables)?.Read(this, row);
         return Read(tables, table.Complete(TableRow.Of(row)), table.Row, rowType);
-    }
-
-    /// <summary>
-    /// Computes a property of a row. A value that it has may be out of date, because an earlier release has changed the
-    /// rest of the row. Only the user knows which of the two is right, so a difference stops the fill.
-    /// </summary>
-    public void Fill(TableTransaction tables, Row old, TableFill fill)
-    {
-        using var readOnly = new TableScope(release.Handlers, tables, PendingWork.Empty, null);
-        try
-        {
-            var (row, input) = (RowIn(tables, old), RowIn(tables, old));
-            fill.Field.SetValue(row, fill.Value(KeyIn(tables, old), input));
-            if (fill.Overwrites && !StoredJson.AreEqual(Parsed(row), Parsed(FilledAgain(row))))
-                throw tables.Fail(new(
-                    $"the fill of {Name}.{fill.Column} changes its own result, and a row can be filled twice. Compute "
-                    + $"the value from other properties. For a random value, return row.{fill.Column} ?? …, and to "
-                    + $"leave the rows as they are, return row.{fill.Column}"));
-            if (MayFill(tables, old, fill))
-                Store(tables, BoundIn(tables), old, TableRow.Of(old).Key, old, row);
-            else if (!StoredJson.AreEqual(Parsed(row), Parsed(input)))
-                throw tables.Fail(new(
-                    $"{Name}.{fill.Column} has another value than its fill computes. To keep such values, return them "
-                    + "from the fill. To replace them, pass overwrite: true"));
-        }
-        catch (Exception broken)
-        {
-            throw tables.Fail(new($"the fill of {Name}.{fill.Column} threw {broken.GetType().Name}: {broken.Message}"));
-        }
-
-        object FilledAgain(object row)
-        {
-            var again = RowIn(tables, old);
-            fill.Field.SetValue(again, fill.Value(KeyIn(tables, old), row));
-            return again;
-        }
-
-        JsonElement Parsed(object row) => StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
     }
 
     /// <summary>Why this form cannot hold a stored row as it is, or null. It reads nothing else.</summary>
@@ -201,9 +158,6 @@ internal sealed class TableAccess(
             return wrong.Message;
         }
     }
-
-    public bool MayFill(TableTransaction tables, Row row, TableFill fill) => fill.Overwrites || StoredJson.HasDefault(
-        tables.Binding[Name].Complete(TableRow.Of(row)), tables.Binding[Name].Row.Stored, fill.Column);
 
     private static ReadOnlyMemory<byte> Project(
         TableTransaction tables, ReadOnlyMemory<byte> complete, ShapePair shapes, Action<Type, string> onHidden)
@@ -260,9 +214,6 @@ internal sealed class TableAccess(
             WriteBound(to, member.Field.GetValue(value), part, values);
         return to;
     }
-
-    private UnfilledRows? UnfilledIn(TableTransaction tables) =>
-        TableJob.RunningFill(tables.Jobs) is null ? null : tables.Unfilled ??= new(release, tables);
 
     private TableTransaction ToChange()
     {

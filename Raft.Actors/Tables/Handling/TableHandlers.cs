@@ -148,7 +148,6 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
                 throw tables.Fail(StoredJson.Unknown($"the property {tables.Unseen!.Min} of a row"));
         }
 
-        tables.Unfilled?.Fill();
         receipt?.Keep(written);
         return written;
     }

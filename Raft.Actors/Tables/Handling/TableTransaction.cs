@@ -56,9 +56,6 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>What watches the migration that this entry copies, or null.</summary>
     public MigrationSurvey? Survey { get; set; }
 
-    /// <summary>What the present handler has read and set during a fill, or null.</summary>
-    public UnfilledRows? Unfilled { get; set; }
-
     /// <summary>The names of the hidden values in the rows that the handler has read or set, or null.</summary>
     public SortedSet<string>? Unseen { get; private set; }
 
@@ -128,7 +125,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        (_removedHidden, _missedRemovals, Unfilled, Unseen) = (null, null, null, null);
+        (_removedHidden, _missedRemovals, Unseen) = (null, null, null);
     }
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>

@@ -68,7 +68,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
         if (after.Version != before.Version)
             _border = (command.Position, $"version {after.Version} was activated");
         else if (after.CompleteVersion != before.CompleteVersion)
-            _border = (command.Position, $"the migrations and fills of version {after.CompleteVersion} ended");
+            _border = (command.Position, $"the steps of version {after.CompleteVersion} ended");
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
         {

@@ -92,8 +92,7 @@ internal sealed class DeclaredMigrations
                 + "with Succeeds(theirVersion)");
         foreach (var (step, migration) in Steps().SelectMany(_ => others, (migration, step) => (step, migration)))
         {
-            if (step.Path.Split('.', '(', '[')[0] == migration.Path
-                && (step.Kind == StepKind.Fill || step.Version > migration.Version))
+            if (step.Path.Split('.', '(', '[')[0] == migration.Path && step.Version > migration.Version)
                 throw new InvalidOperationException(
                     $"{step} and {migration} change the same table. Complete the earlier one first, and replace its "
                     + "line with Succeeds. Or let the migration do the work of both");

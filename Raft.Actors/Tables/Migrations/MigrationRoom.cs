@@ -18,7 +18,7 @@ internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageS
     public Shortage Shortage => !node.HasState ? 0
         : (Lacks(0) ? Shortage.Disk : 0) | (PendingBytes is > 0 and var bytes && Lacks(bytes) ? Shortage.Copy : 0);
 
-    /// <summary>Why builds, fills and copies must leave the remaining room to the commands, or null.</summary>
+    /// <summary>Why builds and copies must leave the remaining room to the commands, or null.</summary>
     public string? WhyPaused =>
         node.Applier.StateBytes >= MaxStateBytes ? "the state is near raft.max-state-size"
         : MemberShortOf(Shortage.Disk) is { } member ? $"the disk of {member} is almost full"

@@ -23,7 +23,7 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
     public TrialReport Result => new(null, [.. _failures], [.. _warnings]) { Losses = [.. _losses] };
 
     /// <summary>Whether the trial of a state needs a scratch copy.</summary>
-    public static bool Writes(TableState state, int version) => state.Jobs.Any(job => job.IsStep)
+    public static bool Writes(TableState state, int version) => state.Jobs.Any(job => job.Kind == JobKind.Copy)
         || state.Binding.Schema.Steps.Any(step =>
             step.Kind != StepKind.Drop && step.Version > state.Binding.Declared.Version && step.Version <= version);
 
@@ -130,13 +130,12 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
             SizeOf(scratch, _state.Binding.Catalog.Tables.First(table => table.Id == job.Id)).Rows;
     }
 
-    /// <summary>Takes one step of a job. A fill may search by an index, so builds run too.</summary>
+    /// <summary>Takes one step of a job. A migration may search by an index, so builds run too.</summary>
     private void Step(TableTransaction tables)
     {
         // Nothing needs to be erased here, and a job that has stopped in the real group gets another try at once.
         tables.SetJobs(tables.Jobs.Where(job => job.Grows)
             .Select(job => job.IsStep ? job with { RetryMs = 0, Problems = [] } : job));
-        var pass = TableJob.RunningStep(tables.Jobs)!.Pass;
         Request(tables, TableMessages.Request(TableRequestKind.Chore));
         if (TableJob.RunningStep(tables.Jobs) is not { IsStuck: true } stuck)
             return;
@@ -146,7 +145,6 @@ internal sealed class TableTrial(TableRelease release, TableSchema schema, int v
         {
             Cursor = failed.Name,
             RowsDone = job.RowsDone + 1,
-            Pass = pass == FillPass.Tried ? pass : job.Pass,
         }));
     }
 

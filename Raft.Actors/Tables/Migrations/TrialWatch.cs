@@ -35,7 +35,7 @@ internal sealed class TrialWatch(INodeState node, INodeThread thread, TableEngin
     {
         if (room.RefusalOfTrial(version) is { } why)
         {
-            // A fill needs no second copy, and its dry run has never needed one.
+            // The copy of an active version has its room already, and goes on without a dry run.
             return room.BytesOfCopies(version) > 0
                 ? Failed(why)
                 : new(null, [], [$"No row was tried, because {why}"]);

@@ -19,8 +19,6 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
         {
             var next = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
-            if (job is { IsStuck: true, Pass: FillPass.Trial } && next is { IsStuck: false })
-                next = next.Begin(FillPass.Trial);      // a corrected function has not seen the earlier rows
             tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
             if (next is null && job.Kind == JobKind.Copy)
                 new MigrationCopy(release, tables, job).Advance();
@@ -44,8 +42,6 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     /// <summary>Returns the job after the step, or null if it is complete.</summary>
     private TableJob? Step(TableJob job)
     {
-        if (job is { Kind: JobKind.Fill, Pass: FillPass.Plain } && release.Fills[(job.Version, job.Subject)].Overwrites)
-            job = job.Begin(FillPass.Trial);
         var (stored, prefix, handle) = PlanOf(job);
         if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
                 .FirstOrDefault() is { } last)
@@ -62,8 +58,6 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                     job = job with { Problems = job.Problems.Add(violation) };
                 tables.ThrowIfFailed();
                 tables.CheckSize(jobBytes + row.Name.Length + (2 * TableResult.RowOverhead));
-                if (job.Pass == FillPass.Trial)
-                    tables.RollBack(savepoint);
             }
             catch (Exception broken)
             {
@@ -71,10 +65,9 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 tables.RollBack(savepoint);
                 var problem = EntryRules.Short($"at {TableRow.Of(row).KeyText}, {broken.Message}");
                 var retryMs = job.Kind == JobKind.Build ? TableJob.Never : clockMs + RetryMs;
-                var pass = job.Pass == FillPass.Tried ? FillPass.Trial : job.Pass;      // its function may change now
                 return done > 0
                     ? job
-                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, Pass = pass, End = default };
+                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, End = default };
             }
 
             job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };
@@ -83,8 +76,6 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 break;
         }
 
-        if (job.Pass == FillPass.Trial)
-            return job.Begin(FillPass.Tried);
         return job.Problems.IsEmpty ? null : job with { RetryMs = TableJob.Never };
     }
 
@@ -103,9 +94,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
         string? Change(Row row)
         {
-            if (job.Kind == JobKind.Fill && release.Fills[(job.Version, job.Subject)] is var fill)
-                fill.Table.Fill(tables, row, fill);
-            else if (copy is not null)
+            if (copy is not null)
                 copy(row);
             else if (job.Kind == JobKind.EraseValues)
                 Rewrite(tables.Binding[job.Subject], row);

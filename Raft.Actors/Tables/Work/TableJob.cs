@@ -7,23 +7,18 @@ namespace Raft.Actors.Machines;
 internal enum JobKind : byte
 {
     Build = 0,
+
+    /// <summary>A fill of version 0.8.0 or earlier. The next entry makes it <see cref="Unfilled"/>.</summary>
     Fill = 1,
     EraseValues = 2,
     EraseTable = 3,
     EraseIndex = 4,
 
-    /// <summary>The migrations of a version. It is as urgent as a fill.</summary>
+    /// <summary>The migrations of a version. It comes right after the builds.</summary>
     Copy = 5,
-}
 
-/// <summary>A fill may replace stored values only after it has worked on all rows. The numbers are stored.</summary>
-internal enum FillPass : byte
-{
-    Plain = 0,
-
-    /// <summary>It fills each row, and undoes that at once.</summary>
-    Trial = 1,
-    Tried = 2,
+    /// <summary>No work, but the reminder of a fill that has not reached all rows.</summary>
+    Unfilled = 6,
 }
 
 /// <summary>
@@ -31,11 +26,11 @@ internal enum FillPass : byte
 /// </summary>
 /// <param name="Kind">The kind of work.</param>
 /// <param name="Id">The id of its index or table.</param>
-/// <param name="Subject">The name of that, or the path of the property to fill.</param>
+/// <param name="Subject">The name of that, or the path of a fill's property.</param>
 /// <param name="Version">The version of a fill or a copy.</param>
 internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Version = 0)
 {
-    /// <summary>The <see cref="RetryMs"/> of a build that has failed, and waits for an operator.</summary>
+    /// <summary>The <see cref="RetryMs"/> of a job that waits for an operator.</summary>
     public const long Never = long.MaxValue;
 
     /// <summary>The name of the last row that is done.</summary>
@@ -54,12 +49,10 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public bool IsStuck => RetryMs != 0;
 
-    public bool Grows => Kind == JobKind.Build || IsStep;
+    public bool Grows => Kind is JobKind.Build or JobKind.Copy;
 
     /// <summary>Whether an activation has begun it, whose version is complete only when it has ended.</summary>
     public bool IsStep => Kind is JobKind.Fill or JobKind.Copy;
-
-    public FillPass Pass { get; init; }
 
     /// <summary>For a copy that has begun: where it writes. Otherwise null.</summary>
     public CopyPlace? Place { get; init; }
@@ -71,12 +64,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
             .Where(job => !job.IsStep || ReferenceEquals(job, RunningStep(jobs)))
             .MinBy(job => job.IsStep ? JobKind.Fill : job.Kind);
 
-    /// <summary>Fills and copies run one after the other, because one may need the values of an earlier one.</summary>
+    /// <summary>Steps run one after the other, because one may need the values of an earlier one.</summary>
     public static TableJob? RunningStep(ImmutableArray<TableJob> jobs) => jobs.FirstOrDefault(job => job.IsStep);
-
-    /// <summary>The fill that runs, or that runs next.</summary>
-    public static TableJob? RunningFill(ImmutableArray<TableJob> jobs) =>
-        jobs.FirstOrDefault(job => job.Kind == JobKind.Fill);
 
     public static ImmutableArray<TableJob> ReadAll(ReadOnlyMemory<byte> bytes)
     {
@@ -90,8 +79,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
                 RowsDone = from.Number(),
                 Problems = from.Texts(),
                 RetryMs = from.Number(),
-                Pass = (FillPass)from.Byte(),
             };
+            _ = from.Byte();                    // the pass of a fill
             return job.Kind == JobKind.Copy && from.Flag() ? job with { Place = CopyPlace.Read(ref from) } : job;
         });
     }
@@ -100,14 +89,12 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         .List(jobs, (to, job) =>
         {
             to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version).Blob(job.Cursor.Span)
-                .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte((byte)job.Pass);
+                .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte(0);
             if (job.Kind == JobKind.Copy)
                 to.Flag(job.Place is not null);
             job.Place?.WriteTo(to);
         })
         .Written;
-
-    public TableJob Begin(FillPass pass) => this with { Pass = pass, Cursor = default, End = default, RowsDone = 0 };
 
     public bool EndsBefore(Row row) => !End.IsEmpty && row.Name.Span.SequenceCompareTo(End.Span) > 0;
 
@@ -117,8 +104,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public override string ToString() => Kind switch
     {
         JobKind.Build => $"build of {Subject}",
-        JobKind.Fill when Pass == FillPass.Trial && !IsStuck => $"trial of the fill of {Subject}",
-        JobKind.Fill => $"fill of {Subject}",
+        JobKind.Fill or JobKind.Unfilled => $"fill of {Subject}",
         JobKind.Copy => $"migration of {Subject} to version {Version}",
         JobKind.EraseValues => $"erasure of dropped values in {Subject}",
         _ => $"erasure of {Subject}",

@@ -25,6 +25,9 @@ internal enum TableRequestKind : byte
 
     /// <summary>Has all members run a <see cref="RowAudit"/>.</summary>
     Audit = 7,
+
+    /// <summary>Ends the problem of the property whose path follows: see <see cref="UnfinishedFills"/>.</summary>
+    AcceptFill = 8,
 }
 
 /// <summary>The frames of those commands.</summary>

@@ -30,6 +30,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         tables.SetCatalog(tables.Binding.WithOwnFacts);
         tables.Binding.CheckFits();
         HotReload.Check(Schema);
+        UnfinishedFills.End(tables);
         MigrationCopy.In(release, tables)?.Adopt();
         switch (request)
         {
@@ -48,6 +49,8 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 return corrector.Name;
             case (TableRequestKind.Audit, _):
                 return RowAudit.Name;
+            case (TableRequestKind.AcceptFill, var path):
+                return UnfinishedFills.Accept(tables, Encoding.UTF8.GetString(path.Span));
             default:
                 throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka does not know this request");
         }
@@ -109,16 +112,12 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             return $"version {order.Version} is checked";
 
         tables.SetCatalog(Catalog.Activate(order.Version, steps));
-        var fills = from step in steps
-                    where step.Kind == StepKind.Fill
-                    let table = tables.Binding[release.Fills[(step.Version, step.Path)].Table.Name]
-                    select new TableJob(JobKind.Fill, table.Stored.Id, step.Path, step.Version);
-        // A version's copy comes after its fills, so that the version is complete with the switch.
+        UnfinishedFills.Forget(tables, steps.Where(step => step.Kind == StepKind.Drop).Select(step => step.Path));
         var copies = migrated.DistinctBy(step => step.Version)
             .Select(step => MigrationCopy.JobOf(release.Migrations.Of(step.Version).First(), tables));
         var erasures = Catalog.Tables.Where(table => table.Revision == Catalog.Revision)
             .Select(table => new TableJob(JobKind.EraseValues, table.Id, table.Name));
-        tables.SetJobs([.. tables.Jobs, .. fills.Concat(copies).OrderBy(job => job.Version), .. erasures]);
+        tables.SetJobs([.. tables.Jobs, .. copies, .. erasures]);
         TableChore.NoteCompleteVersion(tables);
         return $"version {order.Version} is activated";
     }

@@ -23,16 +23,22 @@ internal sealed class TablesVerb : ClientVerb
         HelpName = "NAME",
     };
 
+    private readonly Option<string> _accept = new("--accept-fill")
+    {
+        Description = "Keep the rows of an unfinished fill as they are, in a group or a whole set",
+        HelpName = "PROPERTY",
+    };
+
     public TablesVerb()
         : base(
             "tables",
-            "List the tables of an application's RaftTableMachine, and the progress of their indexes, migrations and "
-                + "fills.",
+            "List the tables of an application's RaftTableMachine, and the progress of their indexes and migrations.",
             "raft tables --nodes https://shop/raft --group orders",
             "raft tables --nodes https://shop/raft --group orders --drop-index orders:Due")
     {
         Add(_drop);
         Add(_rebuild);
+        Add(_accept);
     }
 
     protected override bool IsForAnyGroup => true;
@@ -41,9 +47,11 @@ internal sealed class TablesVerb : ClientVerb
 
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
-        var (drop, rebuild) = (line.GetValue(_drop), line.GetValue(_rebuild));
-        if (drop is not null && rebuild is not null)
-            throw new UsageException("give either --drop-index or --rebuild-index");
+        var (drop, rebuild, accept) = (line.GetValue(_drop), line.GetValue(_rebuild), line.GetValue(_accept));
+        if (new[] { drop, rebuild, accept }.OfType<string>().Count() > 1)
+            throw new UsageException("give only one of --drop-index, --rebuild-index and --accept-fill");
+        if (accept is not null)
+            return await AcceptFill(line, accept, cancel);
         if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))
             return await ListShards(line, Set, cancel);
         using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
@@ -76,6 +84,38 @@ internal sealed class TablesVerb : ClientVerb
         }
 
         return code;
+    }
+
+    /// <summary>A shard without that fill ignores the request, so an interrupted run can be repeated.</summary>
+    private async Task<int> AcceptFill(ParseResult line, string property, CancellationToken cancel)
+    {
+        var answer = Set is null ? await Accept(MachineGroup(line)) : await AcceptInShards(Set);
+        return Report(line, answer, output => output.WriteLine($"{property} is accepted as it is"));
+
+        async Task<HttpAnswer> Accept(ClusterClient group)
+        {
+            using (group)
+            {
+                return await group.Write(
+                    HttpMethod.Post, $"/v1/fills/{Uri.EscapeDataString(property)}/accept", null, null, cancel);
+            }
+        }
+
+        async Task<HttpAnswer> AcceptInShards(EmbeddedSet set)
+        {
+            using var hosts = Cluster(line);
+            var last = default(HttpAnswer)!;
+            foreach (var shard in set.Shards)
+            {
+                var (group, unknown) = await EmbeddedGroup.Find(hosts, set.Roots, shard.Group, cancel);
+                last = unknown ?? await Accept(MachineGroup(line, group));
+                var where = $"{shard.Index} of {set.Count} shards are done, and {shard.Group} is not";
+                if (!last.Ok)
+                    return last with { Problem = last.Problem with { Detail = $"{where}: {last.Problem.Detail}" } };
+            }
+
+            return last;
+        }
     }
 
     private static void Print(TablesBody listed, TextWriter output)

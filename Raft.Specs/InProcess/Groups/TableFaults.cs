@@ -27,13 +27,24 @@ internal static class TableFaults
         });
     }
 
-    public static Fault BreakStep(Ward ward, Func<IStateMachine> release)
+    public static Fault BreakMigration(Ward ward)
     {
         var users = new UserTables(ward, nodes: 1);
         users.Send(new UserTables.Put(1, "no domain"));
-        users.Deploy(release, ward.Leader);
+        users.Deploy(UserTables.Migrating, ward.Leader);
         users.Call(client => client.Activate(2));
         return new(ward.Leader, null, _ => users.Send(new UserTables.Put(1, "ana@example.org")));
+    }
+
+    public static Fault LeaveFill(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1, first: UserTables.BeforeFill);
+        users.Send(new UserTables.Put(1, "ana@example.org"));
+        users.Deploy(UserTables.AfterFill, ward.Leader);
+        var tables = ward.Leader.Group().Link.Tables!;
+        Pure.Tables.StoredFills.Activate(tables, new(tables.Disk.Rows.Head.Position, 1), 2, "users.Domain");
+        var accept = TableMessages.Request(TableRequestKind.AcceptFill, "users.Domain"u8);
+        return new(ward.Leader, null, _ => ward.Cluster.Wait(ward.Leader.Group().Client.Execute(accept, Ward.Limit)));
     }
 
     public static Fault BlockTimer(Ward ward)

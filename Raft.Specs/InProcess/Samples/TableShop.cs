@@ -42,8 +42,7 @@ public sealed class NextOrders : RaftTableMachine
 {
     public NextOrders()
     {
-        var orders = Table<Guid, Order>("orders");
-        Fill(2, orders, order => order.LastDay, (id, order) => order.Due.AddDays(7));
+        Table<Guid, Order>("orders");
         Drop(2, "orders.Net", meanwhile: 0m);
         Command((Place _) => Guid.Empty);
     }

@@ -10,11 +10,11 @@ namespace Raft.Specs.InProcess.Tables;
 /// <summary>A placed set with a table of parcels, in several releases.</summary>
 internal static class PlacedParcels
 {
-    public static async Task<IRaftClient<Parcels>> DeployFill(PlacedHosts set, Release release)
+    public static async Task<IRaftClient<Parcels>> DeployDrop(PlacedHosts set, Release release)
     {
         await Write(set, 0);
         await set.Stop(0, 1, 2);
-        release.HasFill = true;
+        release.HasDrop = true;
         await set.Start(0, 1, 2);
         await Write(set, 1);
         await set.Settled();
@@ -40,8 +40,6 @@ internal static class PlacedParcels
     [RaftType("weigh")]
     public sealed record Weigh(string Depot) : IRaftQuery<int>;
 
-    private sealed record Label(int? Size = null, int? Price = null);
-
     private sealed record Parcel(int Weight);
 
     private sealed record TaxedParcel(int Weight, int Vat = 19);
@@ -63,9 +61,9 @@ internal static class PlacedParcels
 
         public bool Migrates { get; set; }
 
-        public bool HasFill { get; set; }
+        public bool HasDrop { get; set; }
 
-        public bool HasSecondFill { get; set; }
+        public bool HasSecondDrop { get; set; }
 
         public bool IsMisnamed { get; set; }
 
@@ -90,13 +88,10 @@ internal static class PlacedParcels
                 Declare(weight => new MisnamedParcel(weight), _ => 0);
             else
                 Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
-            if (release.HasFill && Table<int, Label>("labels") is var labels)
-            {
-                Fill(2, labels, label => label.Size, (_, _) => 1);
-                if (release.HasSecondFill)
-                    Fill(2, labels, label => label.Price, (_, _) => 1);
-            }
-
+            if (release.HasDrop)
+                Drop(2, "labels");
+            if (release.HasSecondDrop)
+                Drop(2, "stickers");
             Engine.RowsOfAChore = 0;
             release.Engines.Add(Engine);
         }

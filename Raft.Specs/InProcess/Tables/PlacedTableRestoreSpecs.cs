@@ -18,7 +18,7 @@ public sealed class PlacedTableRestoreSpecs
     {
         var release = new Release();
         await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
-        await DeployFill(set, release);
+        await DeployDrop(set, release);
         await set.Online(0, "backup", set.Backup);
         string[] restore = ["restore", set.Backup, "--group", "bank-1", "--dry-run"];
 

@@ -152,12 +152,31 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
+    public async Task A_fill_is_accepted_in_each_shard_of_a_set_and_a_wrong_name_in_none()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        string[] all = ["--group", "bank", "--nodes", set.Shop.Root(0), "--token", "admin"];
+        var before = Positions();
+
+        var wrong = await CliRun.RunPatiently(["tables", "--accept-fill", "parcels.Mass", .. all]);
+        var right = await CliRun.RunPatiently(["tables", "--accept-fill", "parcels.Weight", .. all]);
+
+        Assert.Matches("0 of 2 shards are done.*no property parcels.Mass", wrong.Error);
+        Assert.Equal("parcels.Weight is accepted as it is", right.Output.Trim());
+        await Wait.Until("all have the entry", () => Positions().Zip(before).All(two => two.First > two.Second));
+
+        List<long> Positions() => [.. release.Engines.Select(engine => engine.Disk.Rows.Head.Position)];
+    }
+
+    [Fact]
     public async Task No_shard_is_activated_while_a_member_of_another_has_other_steps()
     {
         var release = new Release();
         await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
-        var client = await DeployFill(set, release);
-        release.HasSecondFill = true;
+        var client = await DeployDrop(set, release);
+        release.HasSecondDrop = true;
         await set.Start(3);
         await set.Settled();
 

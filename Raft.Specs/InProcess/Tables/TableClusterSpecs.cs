@@ -152,7 +152,7 @@ public sealed class TableClusterSpecs : IDisposable
     {
         var users = new UserTables(_ward);
         users.Send(new Put(1, "ana@example.org"));
-        users.Deploy(Filling, Cluster.Nodes.First(node => node != Cluster.WaitForLeader()));
+        users.Deploy(Migrating, Cluster.Nodes.First(node => node != Cluster.WaitForLeader()));
 
         var early = Assert.Throws<RaftRequestException>(() => { _ = users.Call(client => client.Activate(2)); });
 
@@ -166,13 +166,13 @@ public sealed class TableClusterSpecs : IDisposable
     {
         var users = new UserTables(_ward);
         users.Send(new Put(1, "ana@example.org"));
-        users.Deploy(Filling, Cluster.Nodes);
+        users.Deploy(Migrating, Cluster.Nodes);
         var last = Cluster.Nodes.First(node => node != Cluster.WaitForLeader());
         users.Deploy(() => Release(email => new User(email), (release, _) => release.Drops("users.Domain")), last);
 
         var early = Assert.Throws<RaftRequestException>(() => { _ = users.Call(client => client.Activate(2)); });
         Assert.Equal([new NodeId(last.Name)], Assert.IsType<CommandAnswer.NeedsUpgrade>(early.Outcome).Nodes);
-        users.Deploy(Filling, last);
+        users.Deploy(Migrating, last);
         _ = users.Call(client => client.Activate(2));
         _ward.Pass(1);
 

@@ -23,10 +23,8 @@ public sealed class TableTestKitSpecs
     }
 
     [Fact]
-    public void A_simulated_upgrade_activates_a_fill_and_fails_for_a_renamed_property()
+    public void A_simulated_upgrade_fails_for_a_renamed_property()
     {
-        RaftSimulation.Upgrade(First, Command, Filling, Command, seeds: 1);
-
         var failed = Assert.Throws<RaftSimulationException>(
             () => RaftSimulation.Upgrade(First, Command, Misnamed, Command, seeds: 1));
         Assert.Contains("'users.Email'", failed.Message);

@@ -21,8 +21,9 @@ internal sealed class UserTables
     public static OpenTables Indexed() => Release(email => new Member(email), (release, users) =>
         release.Answers((Owner query) => users.Seek(user => user.Email).At(query.Email).Single().Key));
 
-    public static OpenTables Filling() => Release(email => new Hosted(email), (release, users) =>
-        release.Fills(users, user => user.Domain, (_, user) => user.Email.Split('@')[1]));
+    public static OpenTables AfterFill() => Release(email => new Hosted(email), (release, _) => release.Follows(2));
+
+    public static OpenTables BeforeFill() => Release(email => new Hosted(email));
 
     public static OpenTables Migrating() => Release(Address.Of, (release, users) => release.Migrates(
         users, (User old) => Address.Of(old.Email), address => new User($"{address.Name}@{address.Domain}")));

@@ -141,7 +141,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
         Acknowledged[id] = receipt["order"]!.AsObject();
     }
 
-    // A release shows only the properties that it has. An effect and a fill change theirs after the reply.
+    // A release shows only the properties that it has. An effect and a migration change theirs after the reply.
     private async Task Compare(int node)
     {
         var stored = await Stored(node);

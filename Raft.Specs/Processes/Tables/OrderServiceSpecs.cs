@@ -32,7 +32,7 @@ public sealed class OrderServiceSpecs
     }
 
     [Fact]
-    public async Task A_derived_property_is_refused_by_name_and_then_succeeds_as_a_fill()
+    public async Task A_derived_property_is_refused_by_name_and_then_succeeds_as_a_migration()
     {
         await using var shop = new OrderProcesses();
         var first = OrderService.Compile(shop.Folder);
@@ -44,10 +44,10 @@ public sealed class OrderServiceSpecs
         await shop.Start(2, first);
         await GoThrough(shop, first, OrderService.Compile(
             shop.Folder, "/*order*/", ", DateOnly? LastDay = null", "/*new*/", ", due.AddDays(7)", "/*steps*/",
-            "Fill(2, orders, order => order.LastDay, (_, order) => order.Due.AddDays(7));"));
+            "Migrate(2, orders, (Order old) => old with { LastDay = old.Due.AddDays(7) }, back: order => order);"));
         await shop.UnderLoad(() => shop.Operate("activate", "2"));
 
-        await Wait.For("the fill is complete", () => shop.Operate("status"), status =>
+        await Wait.For("the migration is complete", () => shop.Operate("status"), status =>
             status.Error.Contains("Succeeds(2)"));
         Assert.All((await shop.Stored()).Values, order =>
             Assert.Equal(Day(order["due"]).AddDays(7), Day(order["lastDay"])));

@@ -166,13 +166,10 @@ public sealed class CatalogFactSpecs : TableBench
     [Fact]
     public void The_hash_of_the_steps_is_that_of_the_previous_version()
     {
-        Deploy<Patient>((release, items) =>
-        {
-            release.Fills(items, row => row.Note, (_, row) => row.Name);
-            release.DropsWith("items.Net", 0);
-        });
+        Deploy<Patient>((release, _) => release.DropsWith("items.Net", 0));
+        var steps = Engine.Schema.Steps.Insert(0, new(2, StepKind.Fill, "items.Note"));
 
-        Assert.Equal(9193975, Engine.StepsHash);
+        Assert.Equal(9193975, (Engine.Schema with { Steps = steps }).HashOfSteps());
     }
 
     /// <summary>Applies a result as a leader with 0.7.0 writes it.</summary>

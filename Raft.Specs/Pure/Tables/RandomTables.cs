@@ -44,7 +44,7 @@ internal sealed class RandomTables(int seed)
             this, salt, (_, row) => new(row.Group, row.Value, new(0, row.Extra!.Value), row.Rate!.Value, row.Code),
             row => new(row.Group, row.Amount, row.Rate, row.Box.Extra, row.Code),
             (table, group) => table.Seek(row => row.Group, row => row.Amount).Under(group).OrderBy(item => item.Key)),
-        Dropping => new Machine<Filled>(
+        Dropping => new Machine<Unrated>(
             this, salt, (key, row) => new(row.Group, row.Value, new(0, row.Extra!.Value), row.Code, key * 2),
             row => new(row.Group, row.Value, null, row.Box.Extra, row.Code),
             (table, group) => table.Seek(row => row.Group).At(group)),
@@ -65,7 +65,7 @@ internal sealed class RandomTables(int seed)
     internal sealed record Work([RaftOnce(Hours = KeepMs / 3_600_000.0)] int? Key) : IRaftCommand<long>;
 
     [RaftType("look")]
-    internal sealed record Look(bool IsFilled) : IRaftQuery<bool>;
+    internal sealed record Look : IRaftQuery<bool>;
 
     private sealed record SmallBox(int Size);
 
@@ -80,7 +80,8 @@ internal sealed class RandomTables(int seed)
     private sealed record Renamed(
         int Group, [RaftRenamed("Value")] int Amount, LargeBox Box, int Rate = 21, int? Code = null);
 
-    private sealed record Filled([RaftIndex] int Group, int Value, LargeBox Box, int? Code = null, int? Twice = null);
+    private sealed record Unrated(
+        [RaftIndex] int Group, int Value, LargeBox Box, int? Code = null, int? Twice = null);
 
     private sealed record Misnamed(int Group, SmallBox Box, int Worth = 0);
 
@@ -100,11 +101,8 @@ internal sealed class RandomTables(int seed)
         {
             (_all, _random, _write, _read, _byGroup) = (all, all.NewRandom(salt), write, read, byGroup);
             _items = Table<int, TRow>("items");
-            if (_items is RaftTable<int, Filled> filled)
-            {
+            if (typeof(TRow) == typeof(Unrated))
                 Drop(2, "items.Rate");
-                Fill(2, filled, row => row.Twice, (key, _) => key * 2);
-            }
             else if (typeof(TRow) != typeof(First))
                 Unrelated("items.Twice");
             Command((Work work) =>
@@ -114,14 +112,11 @@ internal sealed class RandomTables(int seed)
                     Step(done, _random.Next(9), _random.Next(Keys));
                 return _random.Next(8) == 0 ? throw new CommandFailedException("no") : Context.Index;
             });
-            Query((Look look) =>
+            Query((Look _) =>
             {
                 var done = all.LastQuery = [];
                 Expect(done, _items.Seek(), rows => rows);
                 Step(done, _random.Next(3), _random.Next(Keys));
-                var isRight = !look.IsFilled
-                    || _items.Seek().All(item => (item.Value as Filled)?.Twice == item.Key * 2);
-                Check(done, "a complete fill", _ => isRight);
                 return true;
             });
         }

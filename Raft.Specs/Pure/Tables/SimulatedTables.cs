@@ -192,10 +192,10 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
             run.Saw($"{Engine.Fit}");
             try
             {
-                if (TypedBytes.IsRefusal(Machine.Query(Write(new RandomTables.Look(versions.Oldest > 1)))))
+                if (TypedBytes.IsRefusal(Machine.Query(Write(new RandomTables.Look()))))
                     throw new CheckFailed("a query is refused");
                 run._releases.LastQuery.Play(Model);
-                run.Saw(versions.Oldest > 1 && _position > 0 ? "a complete fill" : "a query");
+                run.Saw(versions.Oldest > 1 && _position > 0 ? "an active version" : "a query");
             }
             catch (CommandFailedException later) when (later.IsTemporary)
             {

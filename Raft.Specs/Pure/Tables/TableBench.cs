@@ -1,4 +1,3 @@
-using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Raft.Actors.Machines;
@@ -59,11 +58,6 @@ internal sealed class OpenTables : RaftTableMachine
     public void Drops(string path, int version = 2) => Drop(version, path);
 
     public void DropsWith<T>(string path, T meanwhile) => Drop(2, path, meanwhile);
-
-    public void Fills<TRow, T>(
-        RaftTable<int, TRow> table, Expression<Func<TRow, T>> property, Func<int, TRow, T> value,
-        bool overwrite = false, int version = 2)
-        where TRow : notnull => Fill(version, table, property, value, overwrite);
 
     public void Migrates<TKey, TOld, TRow>(
         RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back, int version = 2)
@@ -242,6 +236,10 @@ public abstract class TableBench : ILeaderInputs
 
     private protected void Activate(int version = 2) =>
         Commit(new ActivationRequest(version, IsRehearsal: false).Write());
+
+    /// <summary>Applies the activation of fills, as a leader with version 0.8.0 writes it.</summary>
+    private protected void ActivateFills(int version, params string[] paths) =>
+        StoredFills.Activate(Engine, NextContext(), version, paths);
 
     private protected TrialReport Try(int version = 2)
     {

@@ -61,9 +61,8 @@ public sealed class TableCatalogSpecs : TableBench
     public void A_release_that_lacks_a_filled_property_is_no_rollback()
     {
         Deploy<Bare>();
-        DeployFill(_ => "new");
-        Activate();
-        FinishChores();
+        Deploy<Order>();
+        ActivateFills(2, "items.Note");
 
         Refuses(release => Without(release), "was filled in version 2", "[RaftRenamed(\"Note\")]");
         Deploy(release => Without(release, "items.Note"));
@@ -190,41 +189,6 @@ public sealed class TableCatalogSpecs : TableBench
     }
 
     [Fact]
-    public void A_fill_reaches_rows_that_move_behind_it_and_spares_those_with_a_value()
-    {
-        Load(Deploy<Bare>(), 9, key => new(key));
-        var items = DeployFill(due => $"{due}");
-        FinishChores();
-        Assert.Null(Read(() => items[1].Note));
-
-        Activate();
-        Request(TableRequestKind.Chore);
-        Do(() => items.Set(0, items[9]));
-        Do(() => items.Set(8, new(8, "own")));
-        FinishChores();
-
-        Assert.Equal(
-            "9 1 2 3 4 5 6 7 own 9", Read(() => string.Join(' ', items.Seek().Select(item => item.Value.Note))));
-    }
-
-    [Fact]
-    public void A_fill_that_throws_names_its_row_and_its_line_must_stay_until_it_is_complete()
-    {
-        Load(Deploy<Bare>(), 9, key => new(key));
-        DeployFill(due => $"{10 / (due - 5)}");
-        Activate();
-        FinishChores();
-
-        Assert.StartsWith("at 5, the fill of items.Note threw DivideByZero", Assert.Single(Engine.Symptoms).Detail);
-        Refuses(release => release.Follows(2), "wait until they are complete");
-        DeployFill(_ => "fixed");
-        ClockMs += 10_000;
-        FinishChores();
-        var items = Deploy<Order>((release, _) => release.Follows(2));
-        Assert.Equal(("-10", "fixed"), Read(() => (items[4].Note, items[5].Note)));
-    }
-
-    [Fact]
     public void The_constructor_refuses_what_no_catalog_could_keep()
     {
         Action<OpenTables>[] mistakes =
@@ -236,14 +200,10 @@ public sealed class TableCatalogSpecs : TableBench
             release => _ = (release.Has<int, int>("a"), release.Has<int, int>("A")),
             release => release.Drops("command:act"),
             release => release.Drops("items", version: 3),
-            release => release.Fills(release.Has<int, Order>(), row => row.Due, (_, _) => 0),
         ];
 
         Assert.All(mistakes, one => Assert.Throws<InvalidOperationException>(() => new OpenTables(one).Engine));
     }
-
-    private RaftTable<int, Order> DeployFill(Func<int, string> note) =>
-        Deploy<Order>((release, items) => release.Fills(items, row => row.Note, (_, row) => row.Note ?? note(row.Due)));
 
     private void Refuses<TRow>(params string[] parts)
         where TRow : notnull => Refuses(release => release.Has<int, TRow>(), parts);

@@ -2,29 +2,10 @@ using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables;
 
-/// <summary>Edits and rollbacks that meet a fill, an index or a receipt. None may change a value in silence.</summary>
+/// <summary>Edits and rollbacks that meet an index or a receipt. None may change a value in silence.</summary>
 public sealed class TableEditSpecs : TableBench
 {
     private enum Priority { Low = 1 }
-
-    [Fact]
-    public void A_fill_stops_at_a_value_that_an_old_release_has_outdated_unless_it_may_overwrite()
-    {
-        Deploy<Plain>();
-        Load(DeployFill(overwrite: false), 2, _ => new(100, 100));
-        var old = Deploy<Plain>();
-        Do(() => old.Set(2, new(250)));
-        DeployFill(overwrite: false);
-        Activate();
-        FinishChores();
-        Assert.StartsWith("at 2, items.Amount has another value", Assert.Single(Engine.Symptoms).Detail);
-
-        var items = DeployFill(overwrite: true);
-        ClockMs += 10_000;
-        FinishChores();
-
-        Assert.Equal(new(250, 250), Read(() => items[2]));
-    }
 
     [Fact]
     public void An_old_release_moves_no_part_of_a_row_with_unknown_values_to_a_table_or_an_effect()
@@ -189,25 +170,6 @@ public sealed class TableEditSpecs : TableBench
     }
 
     [Fact]
-    public void A_row_that_is_set_meanwhile_gets_a_later_fill_only_after_the_earlier_one()
-    {
-        RaftTable<int, Widened> rates = null!;
-        Load(Deploy<Widened>((release, _) => release.Has<int, Widened>("rates")), 1, _ => new(7));
-        Deploy<Widened>((release, items) =>
-        {
-            release.Fills(items, row => row.Amount, (_, row) => row.Net);
-            rates = release.Has<int, Widened>("rates");
-            release.Fills(rates, row => row.Amount, (_, row) => row.Amount ?? items[1].Amount ?? 19);
-        });
-        Activate();
-
-        Do(() => rates.Set(1, new(0)));
-        FinishChores();
-
-        Assert.Equal(7, Read(() => rates[1].Amount));
-    }
-
-    [Fact]
     public void An_index_is_refused_if_a_removed_subclass_has_an_older_form_of_its_property()
     {
         Deploy<Sale>();
@@ -216,26 +178,23 @@ public sealed class TableEditSpecs : TableBench
     }
 
     [Fact]
-    public void A_release_cannot_reorder_the_fills_that_are_activated()
+    public void A_release_cannot_reorder_the_steps_that_are_activated()
     {
-        Deploy(release => _ = (release.Has<int, Widened>("a"), release.Has<int, Widened>("b")));
-        DeployFills("a", "b");
+        Deploy(release => _ = (release.Has<int, Plain>("a"), release.Has<int, Plain>("b")));
+        DeployDrops("a", "b");
         Activate();
 
-        DeployFills("b", "a");
+        DeployDrops("b", "a");
 
         Assert.Contains("in this order", Engine.Mismatch);
 
-        void DeployFills(params string[] tables) => Deploy(release => Array.ForEach(
-            tables, name => release.Fills(release.Has<int, Widened>(name), row => row.Amount, (_, row) => row.Net)));
+        void DeployDrops(params string[] tables) =>
+            Deploy(release => Array.ForEach(tables, name => release.Drops(name)));
     }
 
     [Fact]
     public void A_machine_without_tables_refuses_the_attribute_that_it_would_ignore() =>
         Assert.Contains("Pay has [RaftOnce]", Assert.Throws<InvalidOperationException>(() => new InMemory()).Message);
-
-    private RaftTable<int, Widened> DeployFill(bool overwrite) =>
-        Deploy<Widened>((release, items) => release.Fills(items, row => row.Amount, (_, row) => row.Net, overwrite));
 
     private void Refuses<TOld, TNew>(string message, Action<OpenTables> lines)
         where TOld : notnull

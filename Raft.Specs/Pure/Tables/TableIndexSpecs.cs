@@ -130,6 +130,26 @@ public sealed class TableIndexSpecs : TableBench
     }
 
     [Fact]
+    public void A_build_ends_although_new_rows_arrive_faster()
+    {
+        RaftTable<int, Unsorted> old = null!;
+        Deploy(release => old = release.Has<int, Unsorted>("nets"));
+        Load(old, 9, key => new(key));
+        RaftTable<int, Sorted> nets = null!;
+        Deploy(release => nets = release.Has<int, Sorted>("nets"));
+
+        foreach (var keys in Enumerable.Range(10, 20).Chunk(10))
+        {
+            Request(TableRequestKind.Chore);
+            Do(() => Array.ForEach(keys, key => nets.Set(key, new(key))));
+        }
+
+        Request(TableRequestKind.Chore);
+        Assert.False(Engine.HasChore(ClockMs));
+        Assert.Equal(Enumerable.Range(1, 29), Keys(() => nets.Seek(row => row.Net)));
+    }
+
+    [Fact]
     public void A_map_follows_a_changed_property_of_a_compound_index_and_cannot_store_a_unique_one()
     {
         RaftMap<int, Ranked> map = [new(1, new("b")), new(2, new("a")), new(3, new("c"))];
@@ -152,4 +172,8 @@ public sealed class TableIndexSpecs : TableBench
 
     [RaftIndex(nameof(Line), nameof(Number), Unique = true)]
     private readonly record struct Seat(decimal Line, int? Number);
+
+    private sealed record Unsorted(int Net);
+
+    private sealed record Sorted([RaftIndex] int Net);
 }

@@ -23,7 +23,7 @@ public sealed class TableSimulationSpecs
         ];
         string[] rare =
         [
-            "NeedsUpgrade", "Postponed", "Incompatible", "Undeclared", "a complete fill", "an index that is building",
+            "NeedsUpgrade", "Postponed", "Incompatible", "Undeclared", "an active version", "an index that is building",
             "an index that is failed",
         ];
         Assert.Empty(SpecRun.NightlySize(always, [.. always, .. rare]).Except(seen));

@@ -15,41 +15,6 @@ public sealed class TableSlipSpecs : TableBench
     }
 
     [Fact]
-    public void A_fill_that_overwrites_sees_the_stored_value_and_must_not_change_its_own_result()
-    {
-        Load(Deploy<Contact>(), 2, _ => new("Ana"));
-        var items = DeployFill(email => email + "!");
-        Activate();
-        FinishChores();
-        Assert.Contains("changes its own result", Engine.Symptoms.Single().Detail);
-        Assert.Equal("Ana", Read(() => items[1].Email));
-
-        items = DeployFill(email => email?.ToUpperInvariant());
-        ClockMs += 60_000;
-        FinishChores();
-
-        Assert.Equal("ANA", Read(() => items[2].Email));
-
-        RaftTable<int, Contact> DeployFill(Func<string?, string?> change) => Deploy<Contact>((release, table) =>
-            release.Fills(table, row => row.Email, (_, row) => change(row.Email), overwrite: true));
-    }
-
-    [Fact]
-    public void A_fill_that_fails_its_trial_replaces_no_value_and_blocks_no_write()
-    {
-        Load(Deploy<Price>(), 2, key => new(key == 1 ? 50 : 500));
-        var items = Deploy<Price>((release, table) =>
-            release.Fills(table, row => row.Cents, (_, row) => row.Cents / 100, overwrite: true));
-
-        Activate();
-        Do(() => items.Set(3, new(70)));
-        FinishChores();
-        Do(() => items.Set(4, new(700)));
-
-        Assert.Equal([50, 500, 70, 700], Read(() => items.Seek().Select(item => item.Value.Cents).ToArray()));
-    }
-
-    [Fact]
     public void An_initial_value_is_a_default_only_if_it_depends_on_nothing()
     {
         Deploy<Sale<int>>();
@@ -67,45 +32,6 @@ public sealed class TableSlipSpecs : TableBench
         Deploy<Export>();
 
         Assert.All(Engine.Schema.Root.Find("items")!.Parts[1].Parts, part => Assert.Null(part.Default));
-    }
-
-    [Fact]
-    public void A_fill_touches_no_row_until_its_present_function_has_passed_all()
-    {
-        Load(Deploy<Price>(), 3, key => new(key));
-        var items = DeployFill(cents => cents is 1 or 2 ? cents : cents + 100);
-        Activate();
-        Do(() => items.Set(4, new(0)));
-        FinishChores();
-
-        items = DeployFill(cents => cents == 2 ? throw new FormatException() : 7);
-        ClockMs += 60_000;
-        FinishChores();
-
-        Assert.Equal([1, 2, 3, 0], Read(() => items.Seek().Select(item => item.Value.Cents).ToArray()));
-
-        RaftTable<int, Price> DeployFill(Func<int, int> change) => Deploy<Price>((release, table) =>
-            release.Fills(table, row => row.Cents, (_, row) => change(row.Cents), overwrite: true));
-    }
-
-    [Fact]
-    public void A_fill_that_has_stopped_halfway_begins_again_when_it_is_corrected()
-    {
-        Load(Deploy<Seat>(), 2, key => new(key));
-        var items = DeployFill(_ => 7);
-        Activate();
-        FinishChores();
-        Do(() => items.Set(2, new(3)));
-        Assert.Equal((7, 3), Read(() => (items[1].Number, items[2].Number)));
-
-        items = DeployFill(key => 10 * key);
-        ClockMs += 60_000;
-        FinishChores();
-
-        Assert.Equal((10, 20), Read(() => (items[1].Number, items[2].Number)));
-
-        RaftTable<int, Seat> DeployFill(Func<int, int> number) => Deploy<Seat>((release, table) =>
-            release.Fills(table, row => row.Number, (key, _) => number(key), overwrite: true));
     }
 
     [Fact]
@@ -135,25 +61,6 @@ public sealed class TableSlipSpecs : TableBench
         var items = Deploy<CheckedContact>();
 
         Assert.Equal((null, 1, 2, 3), Read(() => (items[1].Age, items[1].Rank, items[1].Tries, items[1].Days)));
-    }
-
-    [Fact]
-    public void The_recipe_for_another_type_keeps_each_value_through_a_rollback_and_a_late_activation()
-    {
-        Load(Deploy<OldInvoice>(), 3, _ => new(5));
-        var items = DeployFill();
-        Load(items, 2, key => items[key].WithTotal(12.75m));
-        var old = Deploy<OldInvoice>();
-        Load(old, 2, key => key == 1 ? new(7) : old[key]);
-
-        items = DeployFill();
-        Activate();
-        FinishChores();
-
-        Assert.Equal([7, 12.75m, 5], Read(() => items.Seek().Select(item => item.Value.Amount).ToArray()));
-
-        RaftTable<int, Invoice> DeployFill() => Deploy<Invoice>((release, table) =>
-            release.Fills(table, row => row.Amount, (_, row) => row.Total, overwrite: true));
     }
 
     [Fact]
@@ -230,8 +137,6 @@ public sealed class TableSlipSpecs : TableBench
         public int Days { get; init; }
     }
 
-    private sealed record Price(int Cents = 0);
-
     private abstract record Taxed(int Vat);
 
     private sealed record Export : Taxed
@@ -253,8 +158,6 @@ public sealed class TableSlipSpecs : TableBench
 
         public bool IsNear { get; init; }
     }
-
-    private sealed record Seat([RaftIndex(Unique = true)] int Number = 0);
 
     private sealed record Shelf()
     {
@@ -293,15 +196,6 @@ public sealed class TableSlipSpecs : TableBench
         public int? Unset { get; init; }
 
         public FileMode Unnamed { get; init; }
-    }
-
-    private sealed record OldInvoice(int Net);
-
-    private sealed record Invoice(int Net, decimal? Amount = null)
-    {
-        public decimal Total => Amount is { } amount && (int)amount == Net ? amount : Net;
-
-        public Invoice WithTotal(decimal total) => this with { Amount = total, Net = (int)total };
     }
 
     private abstract record Base(string Id);

@@ -36,7 +36,7 @@ internal static class DiskPlan
     /// <summary>The most that new rows add to the state's file.</summary>
     public static long ForRows(long bytes) => InFile * bytes;
 
-    /// <summary>The free space below which builds and fills pause. They go on until the next measurement.</summary>
+    /// <summary>The free space below which builds and migrations pause. They go on until the next measurement.</summary>
     public static long FreeForWork(long stateBytes, long changedBytes) =>
         Reserve(stateBytes) + ForChanges(changedBytes) + (8 * LeastReserve);
 

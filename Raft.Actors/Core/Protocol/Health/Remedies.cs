@@ -157,7 +157,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.MigrationFailing => (
             "The old table is whole. Deploy a corrected migration, and the copy begins again. If the migration has "
             + "back, you can instead send a command that replaces or removes that row.", null),
-        ProblemCode.FillFailing => ("No data is lost. Correct the fill or that row, and the work continues.", null),
+        ProblemCode.FillFailing => ("No data is lost. Correct that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending. Deploy a release that knows its command, or end it with CancelTimer. If only a "
             + "property is unknown, you can also drop that and activate the drop.", null),

@@ -41,7 +41,7 @@ public static class RaftActivation
 
     /// <summary>
     /// Lets the leader convert its present state twice, compare the results and discard them. This changes nothing,
-    /// and no command waits. Only the leader needs the new release. With tables, it runs the migrations and fills on a
+    /// and no command waits. Only the leader needs the new release. With tables, it runs the migrations on a
     /// scratch copy of all rows, and the exception names the rows that fail.
     /// </summary>
     /// <inheritdoc cref="Activate"/>

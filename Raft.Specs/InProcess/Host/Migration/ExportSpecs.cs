@@ -100,13 +100,13 @@ public sealed class ExportSpecs : ExportBench
         RaftTable<int, string> notes = null!;
         Load(Deploy<First>((release, _) => notes = release.Has<int, string>("notes")), 1, _ => new("ana", "secret"));
         Load(notes, 1, _ => "secret");
-        Deploy<Second>((release, items) =>
+        Deploy<Second>((release, _) =>
         {
             release.Drops("notes");
             release.Drops("items.Note");
-            release.Fills(items, row => row.Vat, (_, _) => 7);
         });
         Activate();
+        ActivateFills(3, "items.Vat");
 
         var run = await Export();
 

@@ -156,14 +156,14 @@ public sealed class CorrectionCheckSpecs : CorrectionBench
     }
 
     [Fact]
-    public void A_table_refuses_lines_while_its_fill_runs_and_then_those_from_before()
+    public void A_table_refuses_lines_from_before_its_fill()
     {
-        Deploy<Noted>((release, items) => release.Fills(items, item => item.Note, (_, item) => item.Name));
+        Deploy<Noted>();
         Assert.Equal([Applied], Correct(Sound));
-        Activate();
-
-        Assert.Contains("until version 2", Invalid(Line(Row(9, null, Old))));
+        ActivateFills(2, "items.Note");
+        Deploy<Noted>((release, _) => release.Follows(2));
         FinishChores();
+
         Assert.Contains("is for version 1", Invalid(At(1, Row(9, null, Old))));
     }
 

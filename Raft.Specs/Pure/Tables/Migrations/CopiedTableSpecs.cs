@@ -155,17 +155,6 @@ public sealed class CopiedTableSpecs : TableBench
         Assert.Equal(before, Image());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_dry_run_tries_a_fill_too(bool overwrite)
-    {
-        Deploy<Filled>((release, items) =>
-            release.Fills(items, row => row.Share, (key, _) => 100 / (key % 5), overwrite));
-
-        Assert.Equal(["at 5", "at 10"], Try().Failures.Select(row => row.Split("fails ")[1].Split(',')[0]));
-    }
-
     [Fact]
     public void A_dry_run_names_the_rows_that_the_release_cannot_read_or_that_have_an_undeclared_null()
     {
@@ -208,8 +197,6 @@ public sealed class CopiedTableSpecs : TableBench
     }
 
     private sealed record Item(string Mail, RaftList<int> Lines);
-
-    private sealed record Filled(string Mail, RaftList<int> Lines, int? Share = null);
 
     private sealed record Loose(string? Mail, RaftList<int> Lines, Color Color = Color.Red);
 

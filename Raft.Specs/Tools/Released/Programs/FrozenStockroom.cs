@@ -8,8 +8,8 @@ using static Raft.Specs.Released.Errands;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// Writes the frozen folder and the backup of a <see cref="Stockroom"/> whose fill and index build have each taken one
-/// step. Its snapshot and its log each have a receipt, timers of both kinds and an open effect. Its journal lies
+/// Writes the frozen folder and the backup of a <see cref="Stockroom"/> whose index build has taken one step.
+/// Its snapshot and its log each have a receipt, timers of both kinds and an open effect. Its journal lies
 /// outside the data folder.
 /// </summary>
 internal static class FrozenStockroom
@@ -35,11 +35,6 @@ internal static class FrozenStockroom
             await node.For<Stockroom.First>(MaxWait).Send(new Stockroom.Stock());
             await LeaveErrands(node, InSnapshot);
             bytes = await BytesOf(node);
-        });
-        await Use(folder, () => new Stockroom.Second(), RoomForOneStep(bytes), async node =>
-        {
-            await node.For<Stockroom.Second>(MaxWait).Activate(2);
-            bytes = await Paused(node, RoomForOneStep(bytes));
             if (await node.TakeSnapshot(MaxWait) is not CommandAnswer.Committed and var answer)
                 throw new InvalidOperationException($"no snapshot was taken: {answer}");
         });
@@ -70,7 +65,7 @@ internal static class FrozenStockroom
         return 0;
     }
 
-    /// <summary>The system of the only node. Fills and builds pause near <paramref name="maxBytes"/>.</summary>
+    /// <summary>The system of the only node. Builds pause near <paramref name="maxBytes"/>.</summary>
     public static ActorSystem SystemIn(string folder, long? maxBytes = null)
     {
         return ActorSystem.Create("shop", $$"""

@@ -10,7 +10,7 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// Two releases of a service with tables. Their frozen folder has rows of both, in a snapshot and in the log, with
-/// indexes, receipts, a timer, a pending effect, and a fill that cannot finish before a command corrects a row.
+/// indexes, receipts, a timer, and a pending effect. That of 0.7.0 and 0.8.0 also has a fill that is stuck at a row.
 /// </summary>
 internal static class FrozenTables
 {
@@ -31,11 +31,7 @@ internal static class FrozenTables
             await client.Send(new Place("b", 2, Net: 0));
             await group.Client.TakeSnapshot(TimeSpan.FromMinutes(1));
         });
-        await Use<Second>(data, async (client, _) =>
-        {
-            await client.Send(new Place("c", 3, Net: 5));
-            await client.Activate(2);
-        });
+        await Use<Second>(data, (client, _) => client.Send(new Place("c", 3, Net: 5)));
         return 0;
     }
 
@@ -80,6 +76,7 @@ internal static class FrozenTables
         public First()
         {
             var orders = Table<Key, Order>("orders");
+            Succeeds(2);
             Command((Place place) =>
             {
                 orders.Set(KeyOf(place.Number), new(place.Net));
@@ -94,7 +91,7 @@ internal static class FrozenTables
         public Second()
         {
             var orders = Table<Key, TaxedOrder>("orders");
-            Fill(2, orders, order => order.Share, (_, order) => 100 / order.Net);
+            Succeeds(2);
             Command((Place place) =>
             {
                 orders.Set(KeyOf(place.Number), new(place.Net, Vat: 7));

@@ -3,13 +3,16 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Released;
 
 /// <summary>
-/// Three releases of a user's tables: the second fills a property, and the third adds an index. Frozen data has their
-/// rows and commands, so they must stay as they are.
+/// Two releases of a user's tables, of which the later one adds an index. In the data of 0.7.0 and 0.8.0, a release
+/// between them has begun to fill the labels. Frozen data has their rows and commands, so they must stay as they are.
 /// </summary>
 internal static class Stockroom
 {
-    /// <summary>Enough rows for three steps of a fill or a build.</summary>
+    /// <summary>Enough rows for three steps of a build.</summary>
     public const int Rows = 600;
+
+    /// <summary>The first rows have a label.</summary>
+    public const int LabelledRows = 256;
 
     [Flags] public enum Care { None = 0, Cold = 1, Dry = 2, Upright = 4, Food = Cold | Dry }
 
@@ -37,19 +40,17 @@ internal static class Stockroom
     {
         public First() : base(isMailDown: true)
         {
-            var items = Table<int, Item>("items");
+            var items = Table<int, Labelled>("items");
+            Succeeds(2);
             Command((Stock _) =>
             {
                 for (var number = 0; number < Rows; number++)
-                    items.Set(number, ItemOf(number));
+                {
+                    var (owner, shelf, care) = ItemOf(number);
+                    items.Set(number, new(owner, shelf, care, number < LabelledRows ? LabelOf(number, owner) : null));
+                }
             });
         }
-    }
-
-    public sealed class Second : TableErrands
-    {
-        public Second() : base(isMailDown: true) =>
-            Fill(2, Table<int, Labelled>("items"), item => item.Label, (number, item) => LabelOf(number, item.Owner));
     }
 
     public sealed class Third : TableErrands
@@ -57,7 +58,7 @@ internal static class Stockroom
         public Third(bool isMailDown) : base(isMailDown)
         {
             var items = Table<int, Indexed>("items");
-            Fill(2, items, item => item.Label, (number, item) => LabelOf(number, item.Owner));
+            Succeeds(2);
             Unrelated("command:stock");
             Command((Shelve shelve) => items.Set(shelve.Number, items[shelve.Number] with { Shelf = shelve.Shelf }));
             Query(RaftList<Indexed> (AllItems _) => [.. items.Seek().Select(item => item.Value)]);

@@ -40,10 +40,9 @@ internal static class TableMutants
             "part.Since <= revision &&", "") { Spec = Catalog },
         new("tables: an old release runs after an activation", nameof(CatalogMerge),
             "_schema.Newest < _catalog.Version", "_schema.Newest < 0") { Spec = Catalog },
-        new("tables: a fill misses a row that moves behind it", nameof(UnfilledRows),
-            "job?.Misses(key)", "job?.EndsBefore(key)") { Spec = Catalog },
-        new("tables: an unfilled value is copied to another record", nameof(UnfilledRows),
-            "!(isDue || mayCopyOther)", "!isDue") { Spec = nameof(RunningFillSpecs) },
+        new("tables: an unfinished fill ends in silence", nameof(UnfinishedFills),
+            "Select(job => job.Kind == JobKind.Fill ? ReminderOf(job) : job)", "Where(job => job.Kind != JobKind.Fill)")
+        { Spec = nameof(UnfinishedFillSpecs) },
         new("tables: a property moves unnoticed under another name", nameof(CatalogMerge),
             "EndsOf(other).Owner == EndsOf(path).Owner", "EndsOf(other) == EndsOf(path)") { Spec = Edits },
         new("tables: a restore guesses which shard has the right default", nameof(CatalogAgreement),

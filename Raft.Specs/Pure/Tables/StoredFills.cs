@@ -1,0 +1,25 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables;
+
+/// <summary>Writes what version 0.8.0 stores for a fill. <c>Released/</c> has the real data.</summary>
+internal static class StoredFills
+{
+    /// <summary>Activates a version with a fill for each path, behind the jobs that run.</summary>
+    public static void Activate(TableEngine engine, CommandContext context, int version, params string[] paths)
+    {
+        var (rows, key) = (engine.Disk.Rows, MetaRows.Key(MetaKind.Jobs));
+        var running = TableJob.ReadAll(new RowTransaction(rows.View).Find(key)?.Value ?? default);
+        var catalog = engine.Binding.Catalog
+            .Activate(version, [.. paths.Select(path => new TableStep(version, StepKind.Fill, path))]);
+        var fills = paths.Select(
+            path => new TableJob(JobKind.Fill, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
+        var result = new TableResult(
+            new(EntryCause.Tick), rows.Head.Position, ResultOutcome.Committed, default,
+            [
+                MetaRows.Key(MetaKind.Catalog).With(catalog.Write()),
+                key.With(TableJob.WriteAll([.. running, .. fills])),
+            ]);
+        engine.Apply(context, result.Write());
+    }
+}
