@@ -1,18 +1,19 @@
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Api;
 
 /// <summary>The answer to a PUT.</summary>
-public sealed record WrittenBody(string Key, long Index, long Term);
+internal sealed record WrittenBody(string Key, long Index, long Term);
 
 /// <summary>The answer to a DELETE.</summary>
-public sealed record DeletedBody(string Key, long Index, long Term, bool Deleted);
+internal sealed record DeletedBody(string Key, long Index, long Term, bool Deleted);
 
 /// <summary>
 /// The answer to a GET of one key. A value that is not UTF-8 text comes as <c>valueBase64</c> in place of <c>value</c>.
 /// </summary>
-public sealed record ItemBody(string Key, string? Value, string? ValueBase64, long Index, long Term)
+internal sealed record ItemBody(string Key, string? Value, string? ValueBase64, long Index, long Term)
 {
     /// <summary>The body for an item.</summary>
     public static ItemBody Of(KeyValueItem item)
@@ -23,7 +24,7 @@ public sealed record ItemBody(string Key, string? Value, string? ValueBase64, lo
 }
 
 /// <summary>One line of a list.</summary>
-public sealed record ListItemBody(string Key, string? Value, string? ValueBase64, long Index)
+internal sealed record ListItemBody(string Key, string? Value, string? ValueBase64, long Index)
 {
     /// <summary>The line for an item.</summary>
     public static ListItemBody Of(KeyValueItem item)
@@ -37,17 +38,17 @@ public sealed record ListItemBody(string Key, string? Value, string? ValueBase64
 /// The answer to a GET of many keys. <c>more</c> is present, and true, only if there are more keys; <c>revision</c> if
 /// the request has one.
 /// </summary>
-public sealed record ListBody(IReadOnlyList<ListItemBody> Items, bool? More, long? Revision = null)
+internal sealed record ListBody(IReadOnlyList<ListItemBody> Items, bool? More, long? Revision = null)
 {
     /// <summary>How many keys were left out because they are not UTF-8; absent if there are none.</summary>
     public long? Omitted { get; init; }
 }
 
 /// <summary>The answer to <c>/health/live</c> and <c>/health/ready</c>.</summary>
-public sealed record HealthBody(string Status, string? Alarm = null);
+internal sealed record HealthBody(string Status, string? Alarm = null);
 
 /// <summary>What <c>raft status --json</c> prints: every node that was asked.</summary>
-public sealed record NodesBody(IReadOnlyList<NodeBody> Nodes)
+internal sealed record NodesBody(IReadOnlyList<NodeBody> Nodes)
 {
     /// <summary>The problems of the whole group, the most severe first.</summary>
     public IReadOnlyList<GroupProblemBody>? Problems { get; init; }
@@ -57,7 +58,7 @@ public sealed record NodesBody(IReadOnlyList<NodeBody> Nodes)
 /// One node that was asked: its status, or why there is none. The fields after it are the most important ones of the
 /// status, with the names that <c>raft top --json</c> has too.
 /// </summary>
-public sealed record NodeBody(string Address, StatusBody? Status, string? Error)
+internal sealed record NodeBody(string Address, StatusBody? Status, string? Error)
 {
     /// <summary>Its name.</summary>
     public string? Node { get; init; } = Status?.Node;
@@ -106,7 +107,7 @@ public sealed record NodeBody(string Address, StatusBody? Status, string? Error)
 [JsonSerializable(typeof(QuotaBody))]
 [JsonSerializable(typeof(QuotasBody))]
 [JsonSerializable(typeof(ProblemBody))]
-public sealed partial class ApiJson : JsonSerializerContext
+internal sealed partial class ApiJson : JsonSerializerContext
 {
     /// <summary>
     /// The context to use. It escapes characters that have a meaning in HTML, and no letters of any language.

@@ -1,7 +1,7 @@
 namespace Raft.Host.Api;
 
 /// <summary>How a verb ended, for scripts.</summary>
-public static class ExitCode
+internal static class ExitCode
 {
     /// <summary>Done.</summary>
     public const int Done = 0;

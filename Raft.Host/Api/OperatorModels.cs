@@ -1,27 +1,28 @@
 using System.Text.Json.Serialization;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Api;
 
 /// <summary>The answer to a POST of a session.</summary>
-public sealed record SessionBody(long Session);
+internal sealed record SessionBody(long Session);
 
 /// <summary>What <c>raft hash --json</c> prints: the hashes of all nodes at one index.</summary>
-public sealed record HashesBody(long Index, bool Equal, IReadOnlyList<NodeHashBody> Nodes);
+internal sealed record HashesBody(long Index, bool Equal, IReadOnlyList<NodeHashBody> Nodes);
 
 /// <summary>One node's hash, or why there is none.</summary>
-public sealed record NodeHashBody(string Address, string? Node, string? Hash, string? Error)
+internal sealed record NodeHashBody(string Address, string? Node, string? Hash, string? Error)
 {
     /// <summary>The hash of the node's state; absent if it computes none.</summary>
     public string? State { get; init; }
 }
 
 /// <summary>What <c>raft backup --json</c> prints: the file, how far it reaches, and the node that sent it.</summary>
-public sealed record BackupBody(string File, long Index, long Term, string? Node = null);
+internal sealed record BackupBody(string File, long Index, long Term, string? Node = null);
 
 /// <summary>One record of the journal of a stopped node, with the fields of its kind.</summary>
-public sealed record JournalRecordBody(
+internal sealed record JournalRecordBody(
     long Position,
     string Kind,
     long? Term = null,
@@ -65,7 +66,7 @@ public sealed record JournalRecordBody(
 }
 
 /// <summary>The state of a node after the last record of its journal.</summary>
-public sealed record JournalBody(
+internal sealed record JournalBody(
     string Node,
     long Term,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? VotedFor,

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Store;
 using static Raft.AspNetCore.NodeFeed;
 
@@ -8,7 +9,7 @@ namespace Raft.Host.Api;
 
 /// <summary>The bodies that the store shares with embedded groups, with the store's commands and its level.</summary>
 [SuppressMessage("Naming", "CA1708", Justification = "The rule takes the extension blocks for members with one name")]
-public static class StoreBodies
+internal static class StoreBodies
 {
     extension(StatusBody)
     {

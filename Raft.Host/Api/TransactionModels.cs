@@ -6,7 +6,7 @@ using System.Text.Unicode;
 namespace Raft.Host.Api;
 
 /// <summary>The body of <c>POST /v1/txn</c>: if all conditions hold, then …, else ….</summary>
-public sealed record TransactionBody(
+internal sealed record TransactionBody(
     IReadOnlyList<ConditionBody>? If = null,
     IReadOnlyList<OperationBody>? Then = null,
     IReadOnlyList<OperationBody>? Else = null);
@@ -20,7 +20,7 @@ public sealed record TransactionBody(
 /// <param name="ValueBase64">The value that it must have, in Base64.</param>
 /// <param name="Is">How the key's field compares to this one: <c>=</c> (default), <c>!=</c>, <c>&lt;</c> or
 /// <c>&gt;</c>. Not with <paramref name="Exists"/>.</param>
-public sealed record ConditionBody(
+internal sealed record ConditionBody(
     string Key,
     bool? Exists = null,
     long? Index = null,
@@ -41,7 +41,7 @@ public sealed record ConditionBody(
 /// <param name="Delete">The key to delete.</param>
 /// <param name="DeletePrefix">The prefix of the keys to delete.</param>
 /// <param name="Txn">Another transaction.</param>
-public sealed record OperationBody(
+internal sealed record OperationBody(
     string? Put = null,
     string? Value = null,
     string? ValueBase64 = null,
@@ -58,7 +58,7 @@ public sealed record OperationBody(
 /// <param name="Index">The position of the transaction in the log, which its writes have.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="Results">The results of the operations that ran, in their order.</param>
-public sealed record TransactionAnswerBody(
+internal sealed record TransactionAnswerBody(
     bool Succeeded, long Index, long Term, IReadOnlyList<OperationResultBody> Results);
 
 /// <summary>The result of an operation.</summary>
@@ -67,7 +67,7 @@ public sealed record TransactionAnswerBody(
 /// <param name="Deleted">With <c>delete</c> and <c>deletePrefix</c>: how many keys were deleted.</param>
 /// <param name="Succeeded">With <c>txn</c>: whether its conditions held.</param>
 /// <param name="Results">With <c>txn</c>: the results of its operations.</param>
-public sealed record OperationResultBody(
+internal sealed record OperationResultBody(
     IReadOnlyList<ItemBody>? Items = null,
     bool? More = null,
     long? Deleted = null,
@@ -79,7 +79,7 @@ public sealed record OperationResultBody(
 }
 
 /// <summary>The answer to <c>DELETE /v1/kv?prefix=</c>.</summary>
-public sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, long Term)
+internal sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, long Term)
 {
     /// <summary>With <c>limit</c>: whether keys are left.</summary>
     public bool? More { get; init; }
@@ -89,7 +89,7 @@ public sealed record PrefixDeletedBody(string Prefix, long Deleted, long Index, 
 [JsonSerializable(typeof(TransactionBody))]
 [JsonSerializable(typeof(TransactionAnswerBody))]
 [JsonSerializable(typeof(PrefixDeletedBody))]
-public sealed partial class TransactionJson : JsonSerializerContext
+internal sealed partial class TransactionJson : JsonSerializerContext
 {
     /// <summary>The context to use: see <see cref="ApiJson.Bodies"/>.</summary>
     public static TransactionJson Bodies { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.Web)

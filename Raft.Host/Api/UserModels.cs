@@ -6,14 +6,14 @@ namespace Raft.Host.Api;
 /// <param name="Right"><c>read</c>, <c>write</c> (which includes reading) or <c>admin</c>.</param>
 /// <param name="Prefix">What the keys begin with; empty for all keys, and with <c>admin</c>.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record RightBody(string Right, string Prefix = "");
+internal sealed record RightBody(string Right, string Prefix = "");
 
 /// <summary>The body of a POST of a user or of a token.</summary>
 /// <param name="Name">The name of a new user; absent for a new token of a user.</param>
 /// <param name="Token">The token. If it is absent, the node creates one.</param>
 /// <param name="LifetimeSeconds">How long the token is valid; absent if it does not expire.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record NewUserBody(string? Name = null, string? Token = null, long? LifetimeSeconds = null);
+internal sealed record NewUserBody(string? Name = null, string? Token = null, long? LifetimeSeconds = null);
 
 /// <summary>A user.</summary>
 /// <param name="Name">The name.</param>
@@ -23,7 +23,7 @@ public sealed record NewUserBody(string? Name = null, string? Token = null, long
 /// <param name="TokenEndsInSeconds">When the token expires; absent if it does not.</param>
 /// <param name="HasPassword">Whether the user has a password for the API of etcd; absent if not.</param>
 /// <param name="Roles">The roles, which only the API of etcd changes; absent if there are none.</param>
-public sealed record UserBody(
+internal sealed record UserBody(
     string Name, IReadOnlyList<RightBody> Rights, bool HasToken, long? TokenEndsInSeconds = null, string? Token = null,
     bool? HasPassword = null, IReadOnlyList<string>? Roles = null);
 
@@ -32,10 +32,10 @@ public sealed record UserBody(
 /// <param name="Bytes">The most bytes of keys and values.</param>
 /// <param name="Used">In answers: the bytes that they use now.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-public sealed record QuotaBody(string Prefix, long Bytes, long? Used = null);
+internal sealed record QuotaBody(string Prefix, long Bytes, long? Used = null);
 
 /// <summary>All quotas.</summary>
-public sealed record QuotasBody(IReadOnlyList<QuotaBody> Quotas);
+internal sealed record QuotasBody(IReadOnlyList<QuotaBody> Quotas);
 
 /// <summary>All users.</summary>
-public sealed record UsersBody(IReadOnlyList<UserBody> Users);
+internal sealed record UsersBody(IReadOnlyList<UserBody> Users);

@@ -6,7 +6,7 @@ namespace Raft.Host.Api;
 /// <summary>
 /// Values are bytes, and JSON is text: a value that is valid UTF-8 is sent as text, any other as Base64.
 /// </summary>
-public static class ValueText
+internal static class ValueText
 {
     /// <summary>The value as text or as Base64; the other one is null.</summary>
     public static (string? Text, string? Base64) Of(ReadOnlyMemory<byte> value) => Utf8.IsValid(value.Span)

@@ -23,7 +23,7 @@ namespace Raft.Host.Api;
 /// <param name="Previous">With change, if it was requested: the value before, when it is text.</param>
 /// <param name="PreviousBase64">The value before, when it is not.</param>
 /// <param name="Leader">With progress: the leader; absent if the node has none, and may be behind.</param>
-public sealed record WatchBody(
+internal sealed record WatchBody(
     string Event,
     long Index,
     long? Term = null,
@@ -62,7 +62,7 @@ public sealed record WatchBody(
 
 /// <summary>Reads and writes the events without reflection.</summary>
 [JsonSerializable(typeof(WatchBody))]
-public sealed partial class WatchJson : JsonSerializerContext
+internal sealed partial class WatchJson : JsonSerializerContext
 {
     /// <summary>The context to use: see <see cref="ApiJson.Bodies"/>.</summary>
     public static WatchJson Bodies { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.Web)

@@ -5,4 +5,4 @@ namespace Raft.Host.Audit;
 /// <param name="Reads">Whether served reads are recorded too.</param>
 /// <param name="MaxFileBytes">A file has at most this size. Then a new one begins.</param>
 /// <param name="MaxFiles">The most files, the one that is written among them.</param>
-public sealed record AuditSettings(string Folder, bool Reads, long MaxFileBytes, int MaxFiles);
+internal sealed record AuditSettings(string Folder, bool Reads, long MaxFileBytes, int MaxFiles);

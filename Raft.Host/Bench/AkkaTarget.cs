@@ -9,7 +9,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Host.Bench;
 
 /// <summary>A cluster of this project over Akka.Remote, as a system that embeds the client uses it.</summary>
-public sealed class AkkaTarget : IBenchTarget
+internal sealed class AkkaTarget : IBenchTarget
 {
     private readonly IReadOnlyList<Address> _nodes;
     private readonly TimeSpan _timeout;

@@ -5,7 +5,7 @@ namespace Raft.Host.Bench;
 /// <summary>
 /// A load: a number of clients, each of which sends its next request after the answer to the one before.
 /// </summary>
-public sealed record BenchPlan
+internal sealed record BenchPlan
 {
     /// <summary>How many clients.</summary>
     public required int Clients { get; init; }
@@ -38,7 +38,7 @@ public sealed record BenchPlan
 /// <param name="Writes">Times of writes that were served.</param>
 /// <param name="Reads">Times of reads that were served.</param>
 /// <param name="Errors">The number of failed requests of each kind.</param>
-public sealed record BenchReport(
+internal sealed record BenchReport(
     string Target, double Seconds, LatencyHistogram Writes, LatencyHistogram Reads,
     IReadOnlyDictionary<string, long> Errors)
 {
@@ -47,7 +47,7 @@ public sealed record BenchReport(
 }
 
 /// <summary>Puts a load on a target and measures each request from its sending to its answer.</summary>
-public sealed class BenchRun(IBenchTarget target, BenchPlan plan)
+internal sealed class BenchRun(IBenchTarget target, BenchPlan plan)
 {
     private long _begun;
     private long _served;

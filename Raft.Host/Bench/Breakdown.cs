@@ -14,7 +14,7 @@ namespace Raft.Host.Bench;
 /// <param name="BatchEntries">How many entries a batch had, on average.</param>
 /// <param name="Fsync">How long writing 4 KiB and an fsync took in the current folder.</param>
 /// <param name="Nodes">What each node did.</param>
-public sealed record Breakdown(
+internal sealed record Breakdown(
     TimeSpan Commit, TimeSpan Journal, TimeSpan Acknowledgement, double BatchEntries, LatencyHistogram Fsync,
     IReadOnlyList<NodeWork> Nodes);
 
@@ -25,7 +25,7 @@ public sealed record Breakdown(
 /// <param name="AllocatedBytes">The bytes of memory that it allocated.</param>
 /// <param name="Collections">The number of garbage collections of each generation, the youngest first.</param>
 /// <param name="Pauses">How long garbage collections stopped it in total.</param>
-public sealed record NodeWork(
+internal sealed record NodeWork(
     string Node, bool IsLeader, TimeSpan Cpu, double AllocatedBytes, IReadOnlyList<double> Collections,
     TimeSpan Pauses);
 

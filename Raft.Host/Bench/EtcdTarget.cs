@@ -8,7 +8,7 @@ namespace Raft.Host.Bench;
 /// <summary>
 /// An etcd endpoint by gRPC, as etcd's own clients use it: etcd itself, or a node of this project.
 /// </summary>
-public sealed class EtcdTarget : IBenchTarget
+internal sealed class EtcdTarget : IBenchTarget
 {
     // With more streams on one connection, etcd 3.4 answers fewer requests per second.
     private const int ClientsPerConnection = 8;

@@ -8,7 +8,7 @@ namespace Raft.Host.Bench;
 /// A cluster of this project over its HTTP API. Each client uses one node, and all nodes have clients. The clients of a
 /// node share its connections with HTTP/2, which needs less CPU than a connection for each client.
 /// </summary>
-public sealed class HttpTarget : IBenchTarget
+internal sealed class HttpTarget : IBenchTarget
 {
     private readonly IReadOnlyList<Uri> _nodes;
     private readonly string[] _keys;

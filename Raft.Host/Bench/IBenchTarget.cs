@@ -3,10 +3,10 @@ namespace Raft.Host.Bench;
 /// <summary>The result of one request.</summary>
 /// <param name="Ok">Whether it was served.</param>
 /// <param name="Error">If not, the kind of error.</param>
-public readonly record struct BenchResult(bool Ok, string Error = "");
+internal readonly record struct BenchResult(bool Ok, string Error = "");
 
 /// <summary>A store under load. Many clients use it at the same time.</summary>
-public interface IBenchTarget : IAsyncDisposable
+internal interface IBenchTarget : IAsyncDisposable
 {
     /// <summary>What is measured, for the report.</summary>
     string Name { get; }

@@ -6,7 +6,7 @@ namespace Raft.Host.Bench;
 /// Counts times in buckets that grow with the time: each is within 1.6 % of what was measured, from a microsecond to an
 /// hour, in a few kilobytes. Not thread-safe: each client has its own histogram, and the sum is the result.
 /// </summary>
-public sealed class LatencyHistogram
+internal sealed class LatencyHistogram
 {
     private const int SubBits = 7;
     private const int SubCount = 1 << SubBits;

@@ -8,7 +8,7 @@ using Raft.Host.Output;
 namespace Raft.Host.Cli;
 
 /// <summary>All verbs, and the parser of the command line. An error is one line and exit code 2.</summary>
-public static class CommandLine
+internal static class CommandLine
 {
     /// <summary>The command that the user typed; the script <c>raft</c> sets it.</summary>
     public static string ProgramName => Output.ProgramName.Typed;

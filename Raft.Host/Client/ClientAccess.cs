@@ -5,12 +5,11 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Client;
 
 /// <summary>A client's token and certificates, and the authority that signs the nodes' certificates.</summary>
-public sealed class ClientAccess
+internal sealed class ClientAccess
 {
     private Trust? _nodes;
     private PemIdentity? _identity;

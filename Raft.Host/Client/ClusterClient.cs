@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Raft.Actors.Configuration;
 using Raft.Actors.Remoting;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Client;
@@ -11,7 +12,7 @@ namespace Raft.Host.Client;
 /// their status, at the same time, and sends the request to the leader if there is one. It repeats a write only if the
 /// first one was certainly not accepted.
 /// </summary>
-public sealed class ClusterClient : IDisposable
+internal sealed class ClusterClient : IDisposable
 {
     // A node shortens the text of a problem to a fraction of this.
     private const int MaxProblemBytes = 64 * 1024;

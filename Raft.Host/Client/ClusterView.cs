@@ -1,12 +1,12 @@
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Output;
 
 namespace Raft.Host.Client;
 
 /// <summary>The status of all nodes at one moment.</summary>
 /// <param name="Nodes">The nodes.</param>
-public sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
+internal sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
 {
     private const int RecentMs = 3000;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 

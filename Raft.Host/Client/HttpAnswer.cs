@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Output;
 
@@ -11,7 +12,7 @@ namespace Raft.Host.Client;
 /// <param name="Status">The HTTP status; 503 when no node answered.</param>
 /// <param name="Body">The body's bytes.</param>
 /// <param name="Problem">The problem; empty if the request was served.</param>
-public sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody Problem)
+internal sealed record HttpAnswer(HttpStatusCode Status, byte[] Body, ProblemBody Problem)
 {
     /// <summary>The title of the problem if no node answered.</summary>
     public const string NoNode = "No answer";

@@ -1,4 +1,4 @@
-using Raft.Host.Api;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Client;
 

@@ -1,4 +1,4 @@
-using Raft.Host.Api;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Client;
 
@@ -8,7 +8,7 @@ namespace Raft.Host.Client;
 /// <param name="Error">Why there is no status.</param>
 /// <param name="Refused">Whether no process listens at the address.</param>
 /// <param name="Denied">Its answer, if it refuses the request.</param>
-public sealed record NodeView(
+internal sealed record NodeView(
     Uri Address, StatusBody? Status, string? Error, bool Refused, HttpAnswer? Denied = null)
 {
     /// <summary>Its name, from its own status or from another node.</summary>

@@ -9,7 +9,7 @@ namespace Raft.Host.Configuration;
 /// The user's configuration: files, included files, and <c>--set</c> options; a later one overrides an earlier one. It
 /// stores the place of every key, so that an error message can name it.
 /// </summary>
-public sealed class ConfigSource
+internal sealed class ConfigSource
 {
     private const string Hidden = "(hidden)", DataDir = "raft.data-dir", Unresolved = "Unresolved substitution: ";
 

@@ -3,7 +3,7 @@ using Raft.Actors.Configuration;
 namespace Raft.Host.Configuration;
 
 /// <summary>An error of the user. The verb prints it as one line on standard error, and returns exit code 2.</summary>
-public sealed class UsageException(string message) : Exception(message)
+internal sealed class UsageException(string message) : Exception(message)
 {
     /// <inheritdoc cref="RaftConfigException.CanPass"/>
     public bool CanPass { get; init; }

@@ -1,5 +1,5 @@
-using Raft.Host.Api;
 using Raft.Actors.Security;
+using Raft.AspNetCore;
 using Raft.Host.Configuration;
 using Raft.Host.Security;
 

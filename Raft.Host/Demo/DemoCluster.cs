@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Live;
 
 namespace Raft.Host.Demo;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Grpc.Core;
+using Raft.AspNetCore;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Live;
 using Raft.Host.Server;

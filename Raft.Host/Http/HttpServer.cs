@@ -22,7 +22,7 @@ namespace Raft.Host.Http;
 /// <param name="RequestTimeout">The timeout of a request without its own.</param>
 /// <param name="MaxRequestTimeout">The longest timeout that a request may set.</param>
 /// <param name="MaxConnections">The most connections that are served at a time.</param>
-public sealed record HttpSettings(
+internal sealed record HttpSettings(
     IPAddress Address, int Port, TimeSpan RequestTimeout, TimeSpan MaxRequestTimeout, int MaxConnections)
 {
     /// <summary>Returns the current certificates, for each connection; null for plain HTTP.</summary>
@@ -69,7 +69,7 @@ public sealed record HttpSettings(
 }
 
 /// <summary>A node's HTTP API: keys and values, members, its log, its status, its health.</summary>
-public sealed class HttpServer : IAsyncDisposable
+internal sealed class HttpServer : IAsyncDisposable
 {
     // When a body is too large the server still reads up to this much of it, for five seconds at most: a client that
     // sends all of it before it reads the answer would otherwise get a reset.

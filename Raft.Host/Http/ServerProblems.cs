@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Client;
 using Raft.AspNetCore;
-using Raft.Host.Api;
 using Raft.Host.Store;
 
 namespace Raft.Host.Http;

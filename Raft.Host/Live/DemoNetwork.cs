@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Threads;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Live;

@@ -5,7 +5,6 @@ using Raft.Actors.Node;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
 using Raft.AspNetCore;
-using Raft.Host.Api;
 using Raft.Host.Store.Watches;
 
 namespace Raft.Host.Live;

@@ -6,7 +6,7 @@ namespace Raft.Host.Live;
 /// <param name="History">The most changes that it keeps.</param>
 /// <param name="HistoryBytes">The most bytes of keys and values among them.</param>
 /// <param name="MaxWatchers">The most watches at a time, and the most streams of them.</param>
-public sealed record WatchSettings(int History, long HistoryBytes, int MaxWatchers)
+internal sealed record WatchSettings(int History, long HistoryBytes, int MaxWatchers)
 {
     /// <summary>The memory for clients.</summary>
     internal ClientMemory Memory { get; init; } = ClientMemory.Default;

@@ -9,7 +9,7 @@ namespace Raft.Host.Nodes;
 /// Akka's log on the node's console (<c>akka.loggers</c>): warnings and errors, one line each, without repetitions. An
 /// unreachable peer is not logged at every attempt: <see cref="NodeReporter"/> logs the change.
 /// </summary>
-public sealed class ConsoleLogger : UntypedActor
+internal sealed class ConsoleLogger : UntypedActor
 {
     private const int MaxRecent = 100;
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(60);

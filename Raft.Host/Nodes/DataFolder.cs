@@ -9,7 +9,7 @@ namespace Raft.Host.Nodes;
 /// A node's own folder: its journal, its snapshots and a lock against other processes. The operating system releases
 /// the lock when the process ends, also after a crash.
 /// </summary>
-public sealed class DataFolder : IDisposable
+internal sealed class DataFolder : IDisposable
 {
     private const long LeastBytes = 1 << 20;
 

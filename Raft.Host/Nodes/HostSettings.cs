@@ -20,7 +20,7 @@ namespace Raft.Host.Nodes;
 /// <param name="DataFolder">This node's own folder, as an absolute path.</param>
 /// <param name="Http">Where clients reach it.</param>
 /// <param name="StopTimeout">How long a stop may take.</param>
-public sealed record HostSettings(
+internal sealed record HostSettings(
     string Node,
     string Group,
     DnsEndPoint Remoting,

@@ -3,7 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Raft.Actors.Tracing;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Http;
 
 namespace Raft.Host.Nodes;

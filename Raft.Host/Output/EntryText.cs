@@ -1,3 +1,4 @@
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Output;

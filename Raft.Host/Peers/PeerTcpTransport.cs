@@ -9,7 +9,7 @@ namespace Raft.Host.Security;
 /// </summary>
 /// <param name="system">The actor system.</param>
 /// <param name="config">The settings of the transport.</param>
-public sealed class PeerTcpTransport(ActorSystem system, Config config) : RaftTcpTransport(system, config)
+internal sealed class PeerTcpTransport(ActorSystem system, Config config) : RaftTcpTransport(system, config)
 {
     internal override string ListenSetting => "raft.host.peers.host = \"*\"";
 

@@ -5,13 +5,13 @@ namespace Raft.Host.Security;
 /// <summary>A right for the keys that begin with a prefix.</summary>
 /// <param name="Right">What is allowed: to read, to write and read, or to administer the cluster.</param>
 /// <param name="Prefix">What the keys begin with. Empty for all keys, and for <see cref="Right.Admin"/>.</param>
-public sealed record Grant(Right Right, string Prefix);
+internal sealed record Grant(Right Right, string Prefix);
 
 /// <summary>
 /// The rights of one client. Every decision about rights is in this class. Its values never change, so a request costs
 /// only a few comparisons.
 /// </summary>
-public sealed class Access
+internal sealed class Access
 {
     /// <summary>The <see cref="Version"/> of any users that require no login.</summary>
     internal const long OpenVersion = 1;

@@ -6,7 +6,7 @@ using Raft.Actors.Configuration;
 namespace Raft.Host.Security;
 
 /// <summary>The bearer tokens and their rights. It stores only hashes, and never prints a token.</summary>
-public sealed class AccessTokens
+internal sealed class AccessTokens
 {
     /// <summary>The shortest token; a shorter one could be guessed.</summary>
     public const int MinLength = 16;

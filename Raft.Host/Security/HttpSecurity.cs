@@ -7,7 +7,7 @@ namespace Raft.Host.Security;
 /// <summary>HTTPS of a node.</summary>
 /// <param name="Identity">The node's certificate and key.</param>
 /// <param name="Clients">The authorities for clients' certificates; null if clients need none.</param>
-public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
+internal sealed record HttpTls(PemIdentity Identity, Trust? Clients)
 {
     // With the names of the CAs in the handshake, a browser does not offer its user's other certificates. Windows
     // sends only the names in one of its stores.
@@ -51,7 +51,7 @@ public sealed record HttpTls(PemIdentity Identity, Trust? Clients)
 }
 
 /// <summary>Limits of the HTTP server for sizes, rates and times.</summary>
-public sealed record HttpLimits
+internal sealed record HttpLimits
 {
     /// <summary>The largest head of a request, in bytes.</summary>
     public int MaxHeaderBytes { get; init; } = 32 * 1024;

@@ -8,7 +8,7 @@ namespace Raft.Host.Security;
 /// Replaces an Akka serializer that nodes do not need and attackers could use. The replaced one, for types without a
 /// binding, creates an object of any type that the bytes name.
 /// </summary>
-public class NoSerializer : SerializerWithStringManifest
+internal class NoSerializer : SerializerWithStringManifest
 {
     private const int Json = 1;
 
@@ -48,17 +48,17 @@ public class NoSerializer : SerializerWithStringManifest
 /// has no bytes, stops an actor permanently. Nodes watch no actors on other nodes, so they need none of these messages.
 /// </summary>
 /// <param name="system">The system.</param>
-public sealed class NoSystemMessages(ExtendedActorSystem system) : NoSerializer(system, 22);
+internal sealed class NoSystemMessages(ExtendedActorSystem system) : NoSerializer(system, 22);
 
 /// <summary>Replaces the serializer for messages that create an actor on this node. Nodes do not send them.</summary>
 /// <param name="system">The system.</param>
-public sealed class NoRemoteDeployment(ExtendedActorSystem system) : NoSerializer(system, 3);
+internal sealed class NoRemoteDeployment(ExtendedActorSystem system) : NoSerializer(system, 3);
 
 /// <summary>
 /// Replaces a message that a node refuses. Akka's untrusted mode drops it without a line in the log, because it is
 /// marked as possibly harmful; an exception would cost a warning for each.
 /// </summary>
-public sealed class RefusedMessage : IPossiblyHarmful
+internal sealed class RefusedMessage : IPossiblyHarmful
 {
     /// <summary>The only instance.</summary>
     public static readonly RefusedMessage Instance = new();

@@ -1,7 +1,7 @@
 namespace Raft.Host.Security;
 
 /// <summary>The rights of a client. Each right includes those before it.</summary>
-public enum Right
+internal enum Right
 {
     /// <summary>Only health checks.</summary>
     None,

@@ -9,7 +9,7 @@ namespace Raft.Host.Security;
 /// PoisonPill but not a Kill, and each of them would stop the node.
 /// </summary>
 /// <param name="system">The system.</param>
-public sealed class SafeMiscMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class SafeMiscMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private readonly MiscMessageSerializer _all = new(system);
 

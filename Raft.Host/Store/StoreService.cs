@@ -1,6 +1,7 @@
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
+using Raft.AspNetCore;
 using Raft.Host.Audit;
 using Raft.Host.Security;
 using Raft.Host.Store.Watches;

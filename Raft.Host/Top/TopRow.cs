@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Client;
 
 namespace Raft.Host.Top;

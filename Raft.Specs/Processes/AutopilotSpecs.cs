@@ -1,3 +1,4 @@
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Specs.Tools.Chaos;
 using Raft.Specs.Tools.Fixtures;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Specs.Tools.Chaos;
 using Raft.Specs.Tools.Fixtures;

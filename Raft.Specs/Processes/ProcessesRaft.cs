@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Specs.Processes.Scenarios;

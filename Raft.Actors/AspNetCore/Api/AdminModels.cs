@@ -1,8 +1,7 @@
-using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Api;
+namespace Raft.AspNetCore;
 
 /// <summary>One member of a cluster, in answers and in requests.</summary>
 /// <param name="Node">Its name.</param>
@@ -11,16 +10,14 @@ namespace Raft.Host.Api;
 /// progress. </param>
 /// <param name="Priority">Its priority in elections, 0 (leads only if no other can) to 100; absent if it is 1.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberBody(string Node, string Address, string? Role = null, int? Priority = null);
+internal sealed record MemberBody(string Node, string Address, string? Role = null, int? Priority = null);
 
 /// <summary>
 /// The list of members, as a GET returns it and a PUT sends it. After a change, <c>Index</c> is the log index of the
 /// new configuration.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null)
+internal sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index = null)
 {
     /// <summary>
     /// What a POST has achieved for its member. <c>added</c>: it has its role and, if it is a voter, has acknowledged
@@ -38,27 +35,22 @@ public sealed record MembersBody(IReadOnlyList<MemberBody> Members, long? Index 
 /// A request to transfer leadership. Without <c>to</c>, the leader chooses a voter that is up to date.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TransferBody(string? To = null);
+internal sealed record TransferBody(string? To = null);
 
 /// <summary>Leadership was transferred: the new leader, if it is known in time.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TransferredBody(
+internal sealed record TransferredBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Leader, long Term);
 
 /// <summary>A node's snapshot, and the last position that it covers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotBody(string Node, long Index);
+internal sealed record SnapshotBody(string Node, long Index);
 
 /// <summary>
 /// A node has begun to replace its state with the leader's. It is done when the node has applied <c>Index</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ResetBody(string Node, long Index);
+internal sealed record ResetBody(string Node, long Index);
 
 /// <summary>A part of a node's log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
+internal sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
 {
     /// <summary>The body for a page.</summary>
     internal static LogBody From(LogPage page, Func<ReadOnlyMemory<byte>, CommandBody> commandOf) => new(
@@ -67,8 +59,7 @@ public sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, 
 }
 
 /// <summary>One entry of the log, with the fields of its kind.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntryBody(
+internal sealed record EntryBody(
     long Index,
     long Term,
     string Kind,
@@ -100,8 +91,7 @@ public sealed record EntryBody(
 /// three that are shown as text: <c>users</c> for a change of the users, <c>store</c> for any other change of the
 /// store, and <c>command</c> for a command of an application's group.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CommandBody(
+internal sealed record CommandBody(
     string Type,
     [property: JsonConverter(typeof(LongTextConverter))] string? Key = null,
     [property: JsonConverter(typeof(LongTextConverter))] string? Value = null,
@@ -111,8 +101,7 @@ public sealed record CommandBody(
     [property: JsonConverter(typeof(LongTextConverter))] string? Change = null);
 
 /// <summary>The hash over all that a node applied up to an index, as sixteen hexadecimal digits.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HashBody(long Index, string Hash)
+internal sealed record HashBody(long Index, string Hash)
 {
     /// <summary>The hash of the state after that entry; absent from a node that computes none.</summary>
     public string? State { get; init; }

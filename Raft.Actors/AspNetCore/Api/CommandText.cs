@@ -1,6 +1,5 @@
 using System.Text;
 using Raft.Actors.Machines;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

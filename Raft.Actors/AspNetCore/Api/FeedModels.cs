@@ -1,6 +1,4 @@
-using System.ComponentModel;
-
-namespace Raft.Host.Api;
+namespace Raft.AspNetCore;
 
 /// <summary>One event of <c>GET /v1/events</c>: what happened on a node since the event before.</summary>
 /// <param name="Node">The node that sends it.</param>
@@ -13,8 +11,7 @@ namespace Raft.Host.Api;
 /// <param name="Dropped">
 /// The number of news that were left out since the event before: there were too many, or the client was slow.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeedFrame(
+internal sealed record FeedFrame(
     string Node, long At, FeedSettings? Settings, FeedState? State, IReadOnlyList<FeedNews>? News, long? Dropped)
 {
     /// <summary>
@@ -24,8 +21,7 @@ public sealed record FeedFrame(
 }
 
 /// <summary>The node's timeouts in milliseconds, as configured.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeedSettings(long HeartbeatMs, long ElectionMinMs, long ElectionMaxMs);
+internal sealed record FeedSettings(long HeartbeatMs, long ElectionMinMs, long ElectionMaxMs);
 
 /// <summary>The state of a node.</summary>
 /// <param name="Role">leader, candidate or follower.</param>
@@ -46,16 +42,14 @@ public sealed record FeedSettings(long HeartbeatMs, long ElectionMinMs, long Ele
 /// <param name="Log">The last entries of its log.</param>
 /// <param name="Voters">The voters in its latest configuration.</param>
 /// <param name="Autopilot">What autopilot does, or waits for; absent while it is off.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeedState(
+internal sealed record FeedState(
     string Role, bool Canvassing, long Term, string? Leader, string? VotedFor, long Commit, long Applied, long Last,
     long Snapshot, double? TimerMs, double Slow, double? LatencyMs, long LogFrom, IReadOnlyList<FeedEntry> Log,
     IReadOnlyList<string> Voters,
     string? Autopilot = null);
 
 /// <summary>An entry of a log: its term and what it does, in a few words.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeedEntry(long Term, string What);
+internal sealed record FeedEntry(long Term, string What);
 
 /// <summary>
 /// Something that happened: the role, term or leader changed (<c>role</c>), or a message was sent (any other kind).
@@ -72,8 +66,7 @@ public sealed record FeedEntry(long Term, string What);
 /// <param name="Lost">Whether the demo drops it.</param>
 /// <param name="Role">The new role.</param>
 /// <param name="Leader">The new leader.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeedNews(
+internal sealed record FeedNews(
     string Kind, long At, long Term, string? To = null, int? Entries = null, bool? Ok = null, double? DelayMs = null,
     bool? Lost = null, string? Role = null, string? Leader = null);
 
@@ -81,8 +74,7 @@ public sealed record FeedNews(
 /// <param name="Node">The node that serves the page.</param>
 /// <param name="Nodes">Every node's HTTP address by its name; empty address for the one that serves.</param>
 /// <param name="Demo">The demo's remote control; absent elsewhere.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DashboardBody(string Node, IReadOnlyDictionary<string, string> Nodes, DemoAccess? Demo)
+internal sealed record DashboardBody(string Node, IReadOnlyDictionary<string, string> Nodes, DemoAccess? Demo)
 {
     /// <summary>The name of an embedded group. It and the next two are absent for the store.</summary>
     public string? Group { get; init; }
@@ -98,5 +90,4 @@ public sealed record DashboardBody(string Node, IReadOnlyDictionary<string, stri
 }
 
 /// <summary>The address of the demo's remote control, and its token.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DemoAccess(string Control, string Token);
+internal sealed record DemoAccess(string Control, string Token);

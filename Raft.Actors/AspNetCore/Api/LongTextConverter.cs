@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Raft.Host.Api;
+namespace Raft.AspNetCore;
 
 /// <summary>
 /// Writes a string that can be as long as a command, in parts. To escape it at once, System.Text.Json would rent many

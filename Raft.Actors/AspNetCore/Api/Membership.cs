@@ -1,7 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Api;
+namespace Raft.AspNetCore;
 
 /// <summary>Members in the format of the API, and the changes that follow from a request.</summary>
 internal static class Membership

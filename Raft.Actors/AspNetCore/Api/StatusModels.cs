@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Api;
+namespace Raft.AspNetCore;
 
 /// <summary>The answer to <c>/v1/status</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StatusBody(
+internal sealed record StatusBody(
     string Node,
     string Role,
     long Term,
@@ -119,8 +117,7 @@ public sealed record StatusBody(
 /// <param name="Message">What is wrong.</param>
 /// <param name="Remedy">What to do.</param>
 /// <param name="Command">The command with which the remedy ends; absent if no command helps.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GroupProblemBody(
+internal sealed record GroupProblemBody(
     string Code, string Severity, string? Member, string Message, string Remedy, string? Command = null)
 {
     /// <summary>The bodies for a list, with or without the text that may quote the state.</summary>
@@ -134,8 +131,7 @@ public sealed record GroupProblemBody(
 /// <summary>An alarm, named as in etcd. It clears by itself when its cause is gone.</summary>
 /// <param name="Type"><c>NOSPACE</c> for a full state, or <c>CORRUPT</c> for one that differs or is damaged.</param>
 /// <param name="Node">The member that has it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AlarmBody(string Type, string Node)
+internal sealed record AlarmBody(string Type, string Node)
 {
     internal const string NoSpace = "NOSPACE", Corrupt = "CORRUPT";
 
@@ -151,8 +147,7 @@ public sealed record AlarmBody(string Type, string Node)
 /// <summary>
 /// One peer in a <see cref="StatusBody"/>; the last two are null unless the node leads and the peer has answered.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerBody(
+internal sealed record PeerBody(
     string Node,
     string Address,
     string Role,
@@ -173,8 +168,7 @@ public sealed record PeerBody(
 /// </param>
 /// <param name="CurrentIndex">With 409 and 412: the position of the key's last write, or 0 when there is none.</param>
 /// <param name="Leader">With 421: the last leader that the node followed, if there was one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ProblemBody(
+internal sealed record ProblemBody(
     string Title, int Status, string Detail, string? Outcome = null, long? CurrentIndex = null, string? Leader = null)
 {
     /// <summary>The name of the kind of problem, for programs.</summary>

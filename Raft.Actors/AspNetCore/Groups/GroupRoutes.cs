@@ -7,7 +7,6 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -5,7 +5,6 @@ using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -1,7 +1,6 @@
 using Raft.Actors;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Driver;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

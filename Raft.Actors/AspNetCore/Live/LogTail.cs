@@ -1,6 +1,5 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -1,8 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
-using Raft.Host.Store;
 
 namespace Raft.AspNetCore;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

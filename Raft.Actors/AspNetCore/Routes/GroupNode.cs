@@ -2,7 +2,6 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Host.Store;
 
 namespace Raft.AspNetCore;
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Store;
+namespace Raft.AspNetCore;
 
 /// <summary>What a running node does besides keys: its status, its log, and the orders of operators.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IRunningNode
+internal interface IRunningNode
 {
     /// <summary>The last leader that the node followed, also if it has stopped since; null if there was none.</summary>
     NodeId? LastLeader { get; }

@@ -4,7 +4,6 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Host.Http;
 
 namespace Raft.AspNetCore;
 

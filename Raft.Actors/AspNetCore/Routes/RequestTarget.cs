@@ -1,15 +1,13 @@
-using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
 
-namespace Raft.Host.Http;
+namespace Raft.AspNetCore;
 
 /// <summary>
 /// The request's target as it was sent. The web server changes it: it resolves <c>/../</c>, keeps invalid escapes and
 /// ignores unknown parameters. This class returns exactly the key that the client sent, or an error.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RequestTarget
+internal sealed class RequestTarget
 {
     private const int MostOnStack = 256;
 

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -4,7 +4,6 @@ using Raft.Actors.Autopilot;
 using Raft.Actors.Driver;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

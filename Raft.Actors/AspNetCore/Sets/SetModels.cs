@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

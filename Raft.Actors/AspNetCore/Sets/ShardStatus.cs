@@ -2,7 +2,6 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
 
 namespace Raft.AspNetCore;
 

@@ -54,7 +54,7 @@ public sealed record TakeSnapshot : IClientRequest<CommandAnswer>
 /// has the state again when it has applied the index of the answer.
 /// </summary>
 /// <param name="Node">The node's name. Any other node refuses the request.</param>
-public sealed record ResetState(NodeId Node) : IClientRequest<CommandAnswer>;
+internal sealed record ResetState(NodeId Node) : IClientRequest<CommandAnswer>;
 
 /// <summary>
 /// Requests a backup of the state that this process's node has applied. The answer is a <see cref="BackupTaken"/>. It
@@ -138,7 +138,7 @@ public sealed record LogPage(long FirstIndex, long LastIndex, long CommitIndex, 
 /// different hashes for the same index, their states differ. The answer is a <see cref="StateHash"/>.
 /// </summary>
 /// <param name="Index">The index, or 0 for the last applied one.</param>
-public sealed record GetStateHash(long Index) : IClientRequest<StateHash>;
+internal sealed record GetStateHash(long Index) : IClientRequest<StateHash>;
 
 /// <summary>The hash of all entries that a node applied up to an index, and of their answers.</summary>
 /// <param name="Index">The index.</param>

@@ -314,7 +314,7 @@ public abstract record ReadAnswer : ClientAnswer
 }
 
 /// <summary>Requests the <see cref="NodeStatus"/> of a node.</summary>
-public sealed record GetStatus : IClientRequest<NodeStatus>
+internal sealed record GetStatus : IClientRequest<NodeStatus>
 {
     /// <summary>The single instance.</summary>
     public static readonly GetStatus Instance = new();

@@ -38,22 +38,19 @@ public sealed record NodeBootstrapped(
 
 /// <summary>The node's term has increased. The node has not voted in the new term yet.</summary>
 /// <param name="Term">The new term.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TermStarted(long Term) : RaftEvent;
+internal sealed record TermStarted(long Term) : RaftEvent;
 
 /// <summary>The node voted in its current term.</summary>
 /// <param name="Term">The node's current term.</param>
 /// <param name="Candidate">The candidate that the node voted for.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VoteCast(long Term, NodeId Candidate) : RaftEvent;
+internal sealed record VoteCast(long Term, NodeId Candidate) : RaftEvent;
 
 /// <summary>
 /// The node deleted all entries after <paramref name="After"/> and appended a batch of entries there.
 /// </summary>
 /// <param name="After">The last index that was not deleted.</param>
 /// <param name="Entries">Consecutive entries from <c>After + 1</c>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries) : RaftEvent
+internal sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries) : RaftEvent
 {
     /// <summary>
     /// The term of the entry at <see cref="After"/>. Recovery checks it, to find entries that do not fit the log before
@@ -84,8 +81,7 @@ public sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entries
 /// </summary>
 /// <param name="Configuration">The new configuration.</param>
 /// <param name="Note">The user and the reason, for the journal.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecoveryForced(ClusterConfiguration Configuration, string Note) : RaftEvent;
+internal sealed record RecoveryForced(ClusterConfiguration Configuration, string Note) : RaftEvent;
 
 /// <summary>
 /// An operator skipped an entry that makes the state machine throw an exception. The entry stays in the log and has no
@@ -93,8 +89,7 @@ public sealed record RecoveryForced(ClusterConfiguration Configuration, string N
 /// </summary>
 /// <param name="Index">The entry's index.</param>
 /// <param name="Note">The user and the reason, for the journal.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EntrySkipped(long Index, string Note) : RaftEvent;
+internal sealed record EntrySkipped(long Index, string Note) : RaftEvent;
 
 /// <summary>The tombstone of a replica. Earlier versions cannot read it, so they do not start either.</summary>
 /// <param name="Members">The members at that time, through which its host can still reach the group.</param>

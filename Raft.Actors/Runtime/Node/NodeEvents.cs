@@ -85,7 +85,7 @@ internal sealed record Resume : INoSerializationVerificationNeeded
 /// <summary>Published on the event stream when a node has been suspended.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Node">The node.</param>
-public sealed record NodeSuspended(string Group, NodeId Node);
+internal sealed record NodeSuspended(string Group, NodeId Node);
 
 /// <summary>Reports to the guardian why the node stops.</summary>
 /// <param name="Reason">The reason, as a sentence.</param>

@@ -6,7 +6,6 @@ using Akka.Actor.Setup;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
-using Raft.Host.Security;
 
 namespace Raft.Actors.Remoting;
 

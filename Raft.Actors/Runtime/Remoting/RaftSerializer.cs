@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Serialization;
 using Raft.Actors.Security;
@@ -6,8 +5,7 @@ using Raft.Actors.Security;
 namespace Raft.Actors.Protocol.Serialization;
 
 /// <summary>The Akka serializer for all messages and records of Raft.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class RaftSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <summary>The serializer's id in messages and in rows of the journal. It never changes.</summary>
     public const int SerializerId = 731;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
@@ -19,8 +18,7 @@ namespace Raft.Actors.Storage;
 /// A failed write is always a failure and never a rejection, so the persistent actor stops. When it starts again, it
 /// recovers from the file.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SqliteJournal : ActorBase
+internal sealed class SqliteJournal : ActorBase
 {
     internal const string Section = "raft.journal";
 

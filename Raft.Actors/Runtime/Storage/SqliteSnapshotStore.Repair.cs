@@ -7,7 +7,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Storage;
 
 // Keeps the SnapshotCopies up to date, and repairs the database with them.
-public sealed partial class SqliteSnapshotStore
+internal sealed partial class SqliteSnapshotStore
 {
     private SnapshotCopies? Copies =>
         field ??= SqliteFile.PathOf(_config, Section) is { } file ? new SnapshotCopies(file) : null;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -12,8 +11,7 @@ namespace Raft.Actors.Storage;
 /// The snapshot plug-in for nodes: one SQLite file. It replaces Akka.Persistence.Sqlite, like
 /// <see cref="SqliteJournal"/>, and uses the same table.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class SqliteSnapshotStore : ActorBase
+internal sealed partial class SqliteSnapshotStore : ActorBase
 {
     private const string Section = "raft.snapshots";
 

@@ -12,7 +12,7 @@ namespace Raft.Actors.Metrics;
 /// host's <c>/metrics</c>. All instruments have the tags <c>group</c> and <c>node</c>, except those for the memory of
 /// the whole process. Without a listener they cost almost no time.
 /// </summary>
-public sealed class NodeMetrics
+internal sealed class NodeMetrics
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Raft.Actors";

@@ -7,7 +7,7 @@ namespace Raft.Actors.Tracing;
 /// <c>dotnet-trace</c>. Nodes send each other a W3C traceparent, but only for recorded requests. Without a listener
 /// there are no activities.
 /// </summary>
-public static class RaftTracing
+internal static class RaftTracing
 {
     /// <summary>The source's name.</summary>
     public const string SourceName = "Raft.Actors";

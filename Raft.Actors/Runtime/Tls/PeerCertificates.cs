@@ -1,6 +1,5 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Host.Security;
 
 namespace Raft.Actors.Tls;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Actors.Tls;
 

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Tls;
 
 /// <summary>
 /// The identity of this process: a certificate with its private key, and the certificates up to its authority.
 /// </summary>
 /// <param name="Certificate">The certificate, with its key.</param>
 /// <param name="Between">The other certificates in the same file.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PemIdentity(X509Certificate2 Certificate, X509Certificate2Collection Between);
+internal sealed record PemIdentity(X509Certificate2 Certificate, X509Certificate2Collection Between);

@@ -1,19 +1,16 @@
-using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
-using Raft.Actors.Tls;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Tls;
 
 /// <summary>
 /// The certificates that their authority has revoked (RFC 5280 §5), from a file of the node. .NET searches such lists
 /// only on the network or in the system's store. The file is trusted like the authority's: its signature is not
 /// checked, and a list is valid also after the date of its next update.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RevocationList
+internal sealed class RevocationList
 {
     private const string Label = "X509 CRL";
     private const string Begin = $"-----BEGIN {Label}-----";

@@ -1,13 +1,11 @@
-using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Tls;
 
 /// <summary>Which certificates are valid, and which are revoked.</summary>
 /// <param name="Authority">The authorities that sign them.</param>
 /// <param name="Revoked">The revoked certificates.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Trust(X509Certificate2Collection Authority, RevocationList Revoked)
+internal sealed record Trust(X509Certificate2Collection Authority, RevocationList Revoked)
 {
     /// <summary>Whether a client may also connect without a certificate.</summary>
     internal bool IsOptional { get; init; }

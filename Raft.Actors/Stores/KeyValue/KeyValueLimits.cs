@@ -3,7 +3,7 @@ using System.Text;
 namespace Raft.Actors.Machines;
 
 /// <summary>The limits of keys, values and pages. The client checks them before it sends a request.</summary>
-public static class KeyValueLimits
+internal static class KeyValueLimits
 {
     /// <summary>The most bytes of a key in UTF-8. A key has at least one byte.</summary>
     public const int MaxKeyBytes = 1024;

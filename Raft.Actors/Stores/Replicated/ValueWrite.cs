@@ -10,7 +10,7 @@ namespace Raft.Actors.Replicated;
 /// </summary>
 /// <param name="Name">The value's name.</param>
 /// <param name="Json">The new value as JSON, or null if the value was deleted.</param>
-public sealed record ValueWrite(string Name, string? Json)
+internal sealed record ValueWrite(string Name, string? Json)
 {
     /// <summary>Reads an entry.</summary>
     /// <param name="entry">An entry of a group whose state machine is a <see cref="ContainerMachine"/>.</param>

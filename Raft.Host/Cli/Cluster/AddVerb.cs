@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;

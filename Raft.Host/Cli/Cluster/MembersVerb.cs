@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Output;
 using Spectre.Console;

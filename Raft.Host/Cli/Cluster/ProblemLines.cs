@@ -1,4 +1,4 @@
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Output;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 
 namespace Raft.Host.Cli;

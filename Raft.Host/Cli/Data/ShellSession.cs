@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Shell;

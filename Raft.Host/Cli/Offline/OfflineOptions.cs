@@ -3,7 +3,7 @@ using System.Globalization;
 using Raft.Actors.Consensus;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Configuration;
 using Raft.Host.Nodes;
 

@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Actors.Offline;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Nodes;

@@ -1,5 +1,6 @@
 using System.Text;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Course.Controller;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Grpc.Core;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Store;
 using Action = Raft.Host.Etcd.Protocol.AlarmRequest.Types.AlarmAction;

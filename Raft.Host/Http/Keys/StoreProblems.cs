@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Store;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Http;
 

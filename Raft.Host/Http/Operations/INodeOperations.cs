@@ -1,6 +1,6 @@
-using Raft.Host.Store;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Http;
 
 /// <summary>A node's operations for operators, for an <see cref="HttpServer"/>.</summary>
-public interface INodeOperations : IRunningNode;
+internal interface INodeOperations : IRunningNode;

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 
 namespace Raft.Host.Http;
 

@@ -6,7 +6,7 @@ namespace Raft.Host.Http;
 
 /// <summary>Whether this node is ready for clients: the answer of <c>GET /health/ready</c>.</summary>
 /// <param name="maxApplyLag">The most committed entries that a ready node may still have to apply. 0 or more.</param>
-public sealed class Readiness(int maxApplyLag)
+internal sealed class Readiness(int maxApplyLag)
 {
     /// <summary>The reason if a node does not report its status.</summary>
     public const string NoStatus = AspNetCore.StatusApi.NoStatus;

@@ -1,5 +1,4 @@
 using Raft.AspNetCore;
-using Raft.Host.Api;
 
 namespace Raft.Specs.InProcess.AspNetCore;
 

@@ -74,7 +74,8 @@ public sealed class ProblemCauseSpecs
     [Fact]
     public void A_printed_cure_keeps_the_files_of_its_caller_and_never_shows_a_token()
     {
-        var problem = new Raft.Host.Api.GroupProblemBody("disk-lost", "critical", "a", "…", "…", "raft add a a:1");
+        var problem = new Raft.AspNetCore.GroupProblemBody(
+            "disk-lost", "critical", "a", "…", "…", "raft add a a:1");
 
         Assert.EndsWith(
             " add a a:1 --nodes https://b --token-file admin.token --ca ca.pem",

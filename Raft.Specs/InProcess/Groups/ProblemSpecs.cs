@@ -7,7 +7,6 @@ using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.AspNetCore;
-using Raft.Host.Api;
 using Raft.Host.Cli;
 using Raft.Host.Client;
 using Raft.Host.Http;

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 

@@ -121,7 +121,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     public Task Start(string node) => _hand!.Start(node);
 
     /// <summary>The state of the processes in the demo.</summary>
-    public Task<Raft.Host.Api.DemoStateBody> State() => _hand!.State();
+    internal Task<Raft.Host.Api.DemoStateBody> State() => _hand!.State();
 
     /// <summary>The current text of an element.</summary>
     public static async Task<string> Text(IPage page, string selector) =>

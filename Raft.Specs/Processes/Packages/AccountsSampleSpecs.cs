@@ -229,5 +229,5 @@ public sealed class AccountsSampleSpecs(ITestOutputHelper output) : IAsyncLifeti
 
     private sealed record Line(long Offset, string Account, long Number, string Reference);
 
-    private sealed record Group(string? Leader, Raft.Host.Api.PeerBody[] Peers);
+    private sealed record Group(string? Leader, Raft.AspNetCore.PeerBody[] Peers);
 }

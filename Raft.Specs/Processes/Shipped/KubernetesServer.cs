@@ -4,7 +4,6 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Tls;
-using Raft.Host.Security;
 using Raft.Specs.InProcess.Host.Security;
 using Raft.Specs.Tools.Fixtures;
 

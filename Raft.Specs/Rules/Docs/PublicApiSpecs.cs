@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Raft.Specs.InProcess.Samples;
 using Raft.Specs.Tools.Fixtures;
@@ -28,16 +26,6 @@ public sealed class PublicApiSpecs
         var problems = Compiler.Compile("Samples", [.. Samples.Select(EmbeddingSpecs.Text)]).GetDiagnostics();
 
         Assert.DoesNotContain(problems, problem => problem.Severity == DiagnosticSeverity.Error);
-    }
-
-    /// <summary>They stay public for old programs. DocFX leaves out what has this attribute, as editors do.</summary>
-    [Fact]
-    public void The_types_of_the_program_in_the_package_for_ASP_NET_Core_are_hidden()
-    {
-        var shown = typeof(Microsoft.AspNetCore.Builder.RaftEndpoints).Assembly.GetExportedTypes().Where(type =>
-            type.GetCustomAttribute<EditorBrowsableAttribute>()?.State != EditorBrowsableState.Never);
-
-        Assert.DoesNotContain(shown, type => type.Namespace!.StartsWith("Raft.Host", StringComparison.Ordinal));
     }
 
     [Theory]

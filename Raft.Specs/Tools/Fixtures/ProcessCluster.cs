@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Memory;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 

@@ -6,7 +6,7 @@ namespace Raft.Actors.Replicated;
 /// The limits of containers. All nodes and all versions must have the same limits, because they must refuse the same
 /// commands. So these limits are not settings.
 /// </summary>
-public static class ContainerLimits
+internal static class ContainerLimits
 {
     /// <summary>The most bytes of a container's name in UTF-8. A name has at least one byte.</summary>
     public const int MaxNameBytes = 256;

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Specs.InProcess.Host.Fixtures;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Raft.Actors.Protocol;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Client;
 using Raft.Host.Top;
 using Raft.Specs.InProcess.Host.Fixtures;

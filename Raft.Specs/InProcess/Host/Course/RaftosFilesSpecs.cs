@@ -1,3 +1,4 @@
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
 using Raft.Host.Course.Controller;

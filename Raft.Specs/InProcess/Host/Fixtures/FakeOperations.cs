@@ -38,7 +38,7 @@ internal sealed class FakeOperations(Func<NodeStatus?> status) : INodeOperations
 
     public bool HasLostDisk { get; set; }
 
-    Serving Raft.Host.Store.IRunningNode.Serving => new(
+    Serving Raft.AspNetCore.IRunningNode.Serving => new(
         (IsCutOff ? Blockers.NoLeaderForLong : 0) | (Reported ?? 0)
         | (IsCutOff || status()?.Leader is null ? Blockers.NoLeader : 0)
         | (HasLostDisk ? Blockers.OtherDisk : 0));

@@ -6,7 +6,7 @@ namespace Raft.Specs.InProcess.Host.Fixtures;
 internal static class FakeStatus
 {
     /// <summary>The version of the program.</summary>
-    public static string Version { get; } = typeof(Raft.Host.Api.StatusBody).Assembly.GetName().Version!.ToString(3);
+    public static string Version { get; } = typeof(Raft.AspNetCore.StatusBody).Assembly.GetName().Version!.ToString(3);
 
     /// <summary>A node in a cluster with the leader node-1 in term 4. Its log is empty.</summary>
     public static NodeStatus Of(string node) => new()

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Consensus;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Live;
 using Raft.Specs.InProcess.Host.Fixtures;
 

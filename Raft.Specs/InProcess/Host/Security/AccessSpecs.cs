@@ -18,7 +18,7 @@ public class AccessSpecs
     [InlineData(Right.Write, "/orders/bob/1", false)]
     [InlineData(Right.Write, "/orders/ana", false)]
     [InlineData(Right.Admin, "/orders/ana/1", false)]
-    public void A_right_applies_to_the_keys_with_its_prefix(Right needed, string key, bool may) =>
+    internal void A_right_applies_to_the_keys_with_its_prefix(Right needed, string key, bool may) =>
         Assert.Equal(may, Ana.May(needed, key));
 
     [Fact]

@@ -2,7 +2,7 @@ using System.Net;
 using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
-using Raft.Host.Api;
+using Raft.AspNetCore;
 using Raft.Host.Live;
 using Raft.Host.Security;
 using Raft.Specs.InProcess.Host.Fixtures;

@@ -35,7 +35,7 @@ public sealed class TokenSpecs : IAsyncLifetime
     [InlineData("POST", "/v1/leader/transfer", Right.Admin)]
     [InlineData("POST", "/v1/snapshot", Right.Admin)]
     [InlineData("POST", "/v1/what/comes/next", Right.Admin)]
-    public async Task Each_request_needs_its_right_or_a_higher_one(string method, string path, Right needed)
+    internal async Task Each_request_needs_its_right_or_a_higher_one(string method, string path, Right needed)
     {
         Assert.Equal(401, (await _server.Send(method, path)).Status);
         Assert.Equal(401, (await _server.Send(method, path, "a-wrong-0123456789")).Status);

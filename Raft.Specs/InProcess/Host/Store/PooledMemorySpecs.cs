@@ -5,6 +5,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Etcd.Protocol;
 

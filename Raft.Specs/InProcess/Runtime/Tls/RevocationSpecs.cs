@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Raft.Host.Security;
+using Raft.Actors.Tls;
 using Raft.Specs.InProcess.Host.Security;
 
 namespace Raft.Specs.InProcess.Runtime.Tls;

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Specs.Tools.Fixtures;
 
