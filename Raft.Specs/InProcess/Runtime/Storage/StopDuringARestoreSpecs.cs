@@ -85,9 +85,11 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
 
         public void Restore(Stream image, long index)
         {
-            using var slow = new SlowEnd(specs);
+            using var slow = new MemoryStream();
             image.CopyTo(slow);
             slow.Position = 0;
+            specs._waits.Release();
+            specs._goesOn.Wait();
             try
             {
                 _keys.Restore(slow, index);
@@ -116,19 +118,5 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
         public void Resume(Stream changes, long index) => _keys.Resume(changes, index);
 
         public void Dispose() => _keys.Dispose();
-    }
-
-    private sealed class SlowEnd(StopDuringARestoreSpecs specs) : MemoryStream
-    {
-        public override int ReadByte()
-        {
-            if (Position == Length)
-            {
-                specs._waits.Release();
-                specs._goesOn.Wait();
-            }
-
-            return base.ReadByte();
-        }
     }
 }
