@@ -12,20 +12,26 @@ namespace Raft.Specs.Released;
 public sealed class FrozenFillSpecs
 {
     [Theory]
-    [InlineData("fill-finished", 2)]
-    [InlineData("fill-overwritten", 3)]
-    public async Task A_release_that_succeeds_a_finished_fill_has_all_rows(string name, int version)
+    [InlineData("fill-finished", 2, true)]
+    [InlineData("fill-overwritten", 3, true)]
+    [InlineData("fill-overwriting", 3, false)]
+    public async Task A_release_that_succeeds_a_fill_has_all_rows_and_names_an_unfinished_one(
+        string name, int version, bool isFinished)
     {
         var frozen = Release.Of("0.8.0").File(name);
         using var folder = TempFolder.Create("frozen");
         Folders.Copy(frozen, folder);
         using var system = ActorSystem.Create("shop", FrozenWriter.Settings(folder));
 
-        var rows = await RaftGroups.Get(system).Start(FrozenStockroom.Group, () => new Successor(version)).Client
-            .For<Successor>(Wait.Limit).Read(new AllLabelled());
+        var group = RaftGroups.Get(system).Start(FrozenStockroom.Group, () => new Successor(version));
+        var client = group.Client.For<Successor>(Wait.Limit);
+        await Wait.For("no fill runs", () => client.Versions(), versions => versions.Fills == 0);
+        var rows = await client.Read(new AllLabelled());
+        var named = group.Problems().Any(problem => problem.Remedy.Contains("--accept-fill items.Label"));
         await system.Terminate();
 
         Assert.Equal(File.ReadLines(Path.Combine(frozen, "rows.txt")), rows.Select(row => $"{row}"));
+        Assert.Equal(!isFinished, named);
     }
 
     [RaftType("labelled")] private sealed record AllLabelled : IRaftQuery<RaftList<Labelled>>;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
