@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 
 namespace Raft.AspNetCore;
 

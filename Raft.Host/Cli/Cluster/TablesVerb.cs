@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;

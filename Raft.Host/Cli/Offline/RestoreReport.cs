@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Raft.Actors.Driver;
 using Raft.Actors.Offline;
-using Raft.Actors.Protocol;
 using Raft.Host.Nodes;
 
 namespace Raft.Host.Cli;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;

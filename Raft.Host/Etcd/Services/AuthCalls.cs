@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
-using Raft.Actors.Protocol;
 using Raft.Host.Etcd.Protocol;
 using Raft.Host.Security;
 using Raft.Host.Store;

@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Specs.Pure.Tables.Rows;
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Core.Consensus.Reads;
