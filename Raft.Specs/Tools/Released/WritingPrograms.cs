@@ -50,7 +50,7 @@ internal sealed class WritingPrograms : IWritingCluster
 
         string Compile(ProductBuild build, string name) => build.Compile(
             Path.Combine(_folder, name), typeof(WritingNode), typeof(Errands), typeof(TableErrands), typeof(Scribe),
-            typeof(PlacedErrands));
+            typeof(PlacedErrands), typeof(Wait));
     }
 
     public static async Task<IWritingCluster> Start(Release release, WritingNode.Kind kind)

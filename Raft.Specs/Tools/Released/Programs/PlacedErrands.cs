@@ -1,6 +1,9 @@
+using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -28,15 +31,18 @@ internal sealed class PlacedErrands(IHost host) : IDisposable
     /// <param name="config">Has the address, the seeds, <c>raft.node</c>, and the folder as <c>data</c>.</param>
     public static async Task<PlacedErrands> Start(Config config)
     {
-        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        var (node, data) = (config.GetString("raft.node"), config.GetString("data"));
+        var founds = node == "node-1" && !Directory.Exists(data);
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.Listen(IPAddress.Loopback, 0));
         builder.Configuration.AddCommandLine(
         [
-            $"--raft:node={config.GetString("raft.node")}", $"--raft:dataFolder={config.GetString("data")}",
-            "--raft:autopilot:enabled=true", "--raft:autopilot:replicas=3", "--raft:autopilot:bootstrapExpect=3",
-            "--raft:founders=all", "--raft:electionTimeout:min=1500ms", "--raft:electionTimeout:max=3s",
+            $"--raft:node={node}", $"--raft:dataFolder={data}", "--raft:founders=none",
+            "--raft:autopilot:enabled=true", "--raft:autopilot:replicas=3",
+            "--raft:electionTimeout:min=1500ms", "--raft:electionTimeout:max=3s",
         ]);
         var section = builder.Configuration.GetSection("raft");
-        builder.Services.AddAkka("shop", akka => akka
+        builder.Services.AddRouting().AddAkka("shop", akka => akka
             .WithActorRefProvider(ProviderSelection.Cluster.Instance)
             .AddHocon(config, HoconAddMode.Prepend)
             .AddHocon("akka { actor.provider = cluster, cluster.roles = [raft] }", HoconAddMode.Prepend)
@@ -44,11 +50,21 @@ internal sealed class PlacedErrands(IHost host) : IDisposable
             .WithRaftShards<TableErrands>(Errands.Group, Shards, section, KeyOf));
         builder.Services.AddRaftClient<TableErrands>(Errands.Group);
         var host = builder.Build();
+        host.MapRaft().AllowAnonymous();
         await host.StartAsync();
+        if (founds)
+            await Bootstrap(new Uri($"{host.Urls.Single()}/raft/v1/bootstrap?timeout=3m"));
         return new PlacedErrands(host);
     }
 
     public void Dispose() => host.Dispose();
+
+    /// <summary>The order is refused until the other hosts have joined.</summary>
+    private static async Task Bootstrap(Uri route)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Wait.Limit };
+        await Wait.Until("the set is founded", async () => (await http.PostAsync(route, null)).IsSuccessStatusCode);
+    }
 
     private static string KeyOf(object request) => request switch
     {
