@@ -37,8 +37,6 @@ jobs:
             verb: simulate --tables --migrations --seeds 10000 --seed ${{ github.run_number }}00000
           - name: 10,000 seeds with the restore of a shard
             verb: simulate --shard-restore --seeds 10000 --seed ${{ github.run_number }}00000
-          - name: 20,000 seeds with wrong journals
-            verb: simulate --mounts --seeds 20000 --seed ${{ github.run_number }}00000
           - name: 2,000 seeds with placement
             verb: simulate --placement --seeds 2000 --seed ${{ github.run_number }}00000
           - name: a placed set on six processes

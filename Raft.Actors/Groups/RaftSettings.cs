@@ -86,7 +86,6 @@ public sealed record RaftSettings : NodeSettings
             HasAutopilot = read.Switch("autopilot.enabled"),
             Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
-            AcceptsLostEntries = read.Switch("accept-lost-entries"),
             KeepsDiskReserve = read.Switch("keep-disk-reserve"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),

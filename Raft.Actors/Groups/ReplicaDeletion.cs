@@ -32,11 +32,10 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         var guard = JournalGuard.Of(system.Settings.Config, settings);
         guard?.BeforeCreation();
         // Only a warning, because a replica whose journal is lost for good must remain deletable.
-        var isOutOfReach = guard?.WhyNotOwn(_owner) is not null;
-        if (isOutOfReach)
+        if (guard?.WhyNotOwn(_owner) is not null)
             system.Log.Warning(
-                "The journal of group {0} is not in its place, so its deletion uses a second one. If a disk is not "
-                + "mounted, follow \"A second journal\" in data-folder.md, and then repeat the deletion", group);
+                "The journal of group {0} is not in its place, so its deletion uses a second one. If you put the right "
+                + "one back, repeat the deletion", group);
         var records = new PluginRecords(system, settings, _owner);
         var (number, last) = await records.Last().ConfigureAwait(false);
         if (last is not ReplicaDeleted tombstone)
@@ -50,9 +49,6 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
                 ? await ConfirmRemoval(through, timeout, cancel).ConfigureAwait(false)
                 : _ledger.Configuration);
             cancel.ThrowIfCancellationRequested();
-            // An older copy of the journal would bring the replica back, with members that have changed since.
-            if (!isOutOfReach)
-                guard?.Claim(records.Journal, _owner, outdatesCopies: true);
             await records.Write(number = end + 1, tombstone).ConfigureAwait(false);
         }
 

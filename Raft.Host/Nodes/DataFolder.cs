@@ -98,10 +98,19 @@ internal sealed class DataFolder : IDisposable
             Lock(path).Dispose();
     }
 
+    /// <summary>Throws if the folder's journal is a link. Changes nothing.</summary>
+    /// <exception cref="UsageException">It is.</exception>
+    internal static void RefuseIfLinked(string path)
+    {
+        if (JournalMove.RefusalOf(System.IO.Path.GetFullPath(System.IO.Path.Combine(path, "journal.db"))) is { } move)
+            throw new UsageException(move);
+    }
+
     /// <summary>Locks the folder, and creates it if it does not exist.</summary>
     /// <exception cref="UsageException">Another process uses it, or it cannot be created.</exception>
     public static DataFolder Open(string path)
     {
+        RefuseIfLinked(path);
         UnlockedJournal.RefuseIfOpen(path);
         try
         {

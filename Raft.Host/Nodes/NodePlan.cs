@@ -164,6 +164,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
     /// <summary>Returns the plan with the IP addresses to bind.</summary>
     private NodePlan CheckFolderAndPorts()
     {
+        DataFolder.RefuseIfLinked(Host.DataFolder);
         DataFolder.RefuseIfInUse(Host.DataFolder);
         var listen = new ListenAddresses(Config);
         var host = listen.Resolve(Host, NodeSecurity.MayBeOpen(Config));

@@ -27,7 +27,7 @@ public sealed class MistakeSpecs
         await cluster[1].WaitForOutput(remedy);
     }
 
-    [UnixFact]
+    [Fact]
     public async Task The_check_refuses_an_emptied_journal_until_a_recovery_finds_nothing_to_keep()
     {
         await using var cluster = await ProcessCluster.Start(1);
@@ -39,10 +39,11 @@ public sealed class MistakeSpecs
             return Task.FromResult(table?.MarkOf("raft-kv-node-1") is { LastLogIndex: > 0 });
         });
         await cluster[1].Kill();
-        var (journal, other) = (Path.Combine(cluster.Data, "node-1", "journal.db"), Path.Combine(cluster.Folder, "j"));
+        var journal = Path.Combine(cluster.Data, "node-1", "journal.db");
         Actors.Storage.SqliteFile.Delete(journal);
-        await File.WriteAllBytesAsync(other, []);
-        File.CreateSymbolicLink(journal, other);
+        await File.WriteAllBytesAsync(journal, []);
+        // As after another group has found the journal missing, and has created it.
+        Directory.CreateDirectory(Path.Combine(cluster.Data, "node-1", "snapshots.db-journals"));
         string[] node = ["--config", cluster.ConfigOf(1), "--data", cluster.Data];
 
         var refused = await CliRun.Run(["node", "--check", .. node]);

@@ -19,14 +19,13 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
     private TimeSpan _next;
     private TimeSpan _retryAt;
     private bool _isSaving;
-    private bool _hasLoss;                      // and its copies can still return
     private Action? _afterNext;                 // waits for the next mark
 
     /// <summary>The mark that <see cref="FindLoss"/> has read, also if it is of another epoch; or null.</summary>
     public HighWaterMark? Stored { get; private set; }
 
-    /// <summary>Where the journal lies.</summary>
-    public JournalPlace Place { get; set; }
+    /// <inheritdoc cref="HighWaterMark.JournalInside"/>
+    public string? Journal { get; set; }
 
     /// <summary>The time to save the mark, or <see cref="TimeSpan.MaxValue"/> if it is up to date.</summary>
     public TimeSpan DueAt =>
@@ -54,7 +53,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         mark is not null && BelongsTo(mark, ledger)
         && !EntryLog.Covers(ledger.Log.End, (mark.LastLogTerm, mark.LastLogIndex))
             ? $"the journal has lost its last entries: it ends at {ledger.Log.LastIndex}, and had entries up to "
-                + $"{mark.LastLogIndex} or further. If it lies on another disk, check that the disk is mounted. "
+                + $"{mark.LastLogIndex} or further. "
                 + "The entries may have been acknowledged, so prefer a node or a copy that has them"
             : null;
 
@@ -81,7 +80,6 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
         if (mark.Position <= node.Position && MissingTermAndVote(mark).Count == 0
             && (EntryLog.Covers(dropped, (mark.LastLogTerm, mark.LastLogIndex)) || !LacksEntriesOfItsTerm(mark)))
             return null;
-        _hasLoss = true;
         if (mark.Position != long.MaxValue)
             images.SaveMark(mark with { Position = long.MaxValue });
         return mark;
@@ -95,33 +93,8 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them, once all voters "
-            + "have said where their logs end. "
-            + $"If no voter has them, it {(Place.Consent is null ? "continues without them" : "stops")}. "
-            + "Check the disk", null);
+            + "have said where their logs end. If no voter has them, it continues without them. Check the disk", null);
         return MissingTermAndVote(mark);
-    }
-
-    /// <summary>
-    /// Call this before a turn writes its events. Once the node votes or follows a leader, this file has promises that
-    /// any longer copy lacks. Until then, that copy can still return.
-    /// </summary>
-    public void OutdateCopiesIfDue(IReadOnlyList<RaftEvent> events)
-    {
-        if (!_hasLoss || (node.Role.Replica.Leader is null && !events.OfType<VoteCast>().Any()))
-            return;
-        _hasLoss = false;
-        Place.OutdateCopies?.Invoke();
-    }
-
-    /// <summary>Stops a node that may not give up entries that all voters lack, or saves a due mark.</summary>
-    public void TurnEnded()
-    {
-        if (Place.Consent is { } advice && node.Role.Replica.Lost is { HasNoCopy: true, State: null } lost)
-            thread.Stop(
-                $"no voter has the entries up to {lost.End.Index} that this node once had. They may have been "
-                + $"acknowledged, and its journal may be on a clone or an old snapshot of the disk. {advice}", null);
-        else
-            SaveIfDue(node.Now);
     }
 
     /// <summary>Saves the mark if it is due. Call this only when all events in the ledger are durable.</summary>
@@ -170,7 +143,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
                 LastMembers = ledger.Configuration,
             };
         mark = mark with { DivergedAt = trust.OutvotedAt, IsCopy = trust.IsCopy };
-        mark = mark with { Digest = node.Replay.Digest(), JournalInside = Place.Inside };
+        mark = mark with { Digest = node.Replay.Digest(), JournalInside = Journal };
         var then = _afterNext;
         _afterNext = null;
         // A shared store delays the mark to batch it with other groups' marks. So the interval is split: half passes

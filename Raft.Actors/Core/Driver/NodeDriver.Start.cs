@@ -40,12 +40,12 @@ internal sealed partial class NodeDriver
     /// Looks for other data in the folder: see <see cref="EmptyNodeCheck"/>. It may block.
     /// </param>
     /// <param name="hostVeto">See <see cref="Founding.HostVeto"/>.</param>
-    /// <param name="journal">Where the journal lies.</param>
+    /// <param name="journal">See <see cref="HighWaterMark.JournalInside"/>.</param>
     public void Start(
         long incarnation, Repairs? repairs = null, Func<string?>? findVeto = null, Func<string?>? hostVeto = null,
-        JournalPlace journal = default)
+        string? journal = null)
     {
-        _mark.Place = journal with { Consent = Settings.AcceptsLostEntries ? null : journal.Consent };
+        _mark.Journal = journal;
         _hostVeto = Settings.IgnoresOtherData ? null : hostVeto;
         _veto = Ledger.IsEmpty && !Settings.IgnoresOtherData ? findVeto?.Invoke() : null;
         _repair.Start(repairs ?? new Repairs());
@@ -145,7 +145,6 @@ internal sealed partial class NodeDriver
         replica.Levels.Floor = new(Abilities.FloorLevel, Math.Min(FeatureLevel.OldestLibrary, Settings.LibraryLevel));
         replica.Levels.IsBelowFloor = Gate.Old.IsRunning;
         replica.Lost.State = lost;
-        replica.Lost.NeedsConsent = _mark.Place.Consent is not null;
         if (_start.Lost is not null)
             replica.Lost.AwaitBound(_start.Lost.LastMembers);
         replica.Founding.HostVeto = _hostVeto;

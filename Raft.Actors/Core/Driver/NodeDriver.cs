@@ -300,7 +300,6 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private void Save(Turn turn)
     {
         var events = turn.Unsaved();
-        _mark.OutdateCopiesIfDue(events);
         if (events.Count == 0)
         {
             Finish(turn);
@@ -346,7 +345,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _serving.Update();
         _observer.Ends(turn);
         _repair.TurnEnded();
-        _mark.TurnEnded();
+        _mark.SaveIfDue(Now);
         Arm();
     }
 

@@ -212,7 +212,7 @@ internal sealed record HighWaterMark(
     /// <summary>What the next replay must reproduce, or null.</summary>
     public ReplayDigest? Digest { get; init; }
 
-    /// <summary>The journal's file and table, if they are known to be inside the data folder; or null.</summary>
+    /// <summary>The journal's file and table. Null with other plug-ins, and in some older marks.</summary>
     public string? JournalInside { get; init; }
 
     /// <summary>The members at the end of the log, or null if the node has not stored them.</summary>

@@ -22,7 +22,7 @@ internal sealed record ForeignEvents(LedgerSnapshot? Snapshot, JournalReport Rep
     public static async Task<ForeignEvents?> Find(ActorSystem system, string group, NodeSettings settings)
     {
         var id = RaftNode.NameOnDisk(group, settings.Node);
-        if (JournalGuard.Of(system.Settings.Config, settings)?.FactsOf(id)?.IsForeign != true)
+        if (JournalGuard.Of(system.Settings.Config, settings)?.IsForeign(id) != true)
             return null;
         var records = new PluginRecords(system, settings, id);
         try
@@ -42,7 +42,7 @@ internal sealed record ForeignEvents(LedgerSnapshot? Snapshot, JournalReport Rep
     }
 
     /// <summary>
-    /// Copies a replica, and then deletes its events. It refuses the journal until a recovery has claimed that.
+    /// Copies a replica, and then deletes its events. It refuses the journal until a recovery has accepted that.
     /// </summary>
     /// <exception cref="InvalidDataException">The copy has failed, and nothing is deleted.</exception>
     public static async Task SetAside(ActorSystem system, string group, NodeSettings settings)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using Akka.Persistence;
 using Raft.Actors.Consensus;
 using Raft.Actors.Node;
@@ -109,23 +108,12 @@ internal sealed class JournalEditor : UntypedPersistentActor
             return;
         }
 
-        Claim();
         PersistAll(events, e =>
         {
             _ledger.Apply(e);
             if (--left == 0)
                 Finish();
         });
-    }
-
-    private void Claim()
-    {
-        var guard = JournalGuard.Of(Context.System.Settings.Config, _job.Settings);
-        if (guard?.WhyNotOwn(PersistenceId) is not null)
-            Context.GetLogger().Warning(
-                "{0} continues with another journal than before, without the writes that only the former one has. "
-                + "It will refuse that one if its disk is mounted later", PersistenceId);
-        guard?.Claim(Journal, PersistenceId, outdatesCopies: true);
     }
 
     private void Finish() => _job.Done.TrySetResult(new JournalReport(_ledger, LastSequenceNr, null));

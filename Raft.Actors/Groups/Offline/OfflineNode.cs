@@ -46,6 +46,10 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private readonly IImageStore _images = PluginImages.Of(
         system, RaftNode.NameOnDisk(group, settings.Node), settings);
 
+    private string Id => RaftNode.NameOnDisk(group, settings.Node);
+
+    private JournalGuard? Guard => JournalGuard.Of(system.Settings.Config, settings);
+
     /// <summary>Reads the whole journal and the image of the snapshot, and checks all checksums.</summary>
     /// <param name="each">Called for each record, in order.</param>
     public async Task<JournalReport> Read(Action<JournalRecord> each)
@@ -204,7 +208,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
                     break;
                 case RestoreStep.Mark:
                     folder?.BeginRestore(plan.Id, settings.Node);
-                    folder?.Guard?.Claim(new PluginRecords(system, settings, plan.Id).Journal, plan.Id);
+                    folder?.Guard?.Adopt(plan.Id);
                     if (plan.Members.IsAlone && set is not null)
                         await PlacementOf(set).MarkAlone(forgetsOthers: false).ConfigureAwait(false);
                     break;
@@ -292,6 +296,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Continues the group from this node's data. The plan's findings are only logged here.</summary>
     internal async Task<JournalReport> Recover(RecoveryPlan plan, string note)
     {
+        var isRefused = Guard?.IsForeign(Id) == true;
         if (await FindForeignEvents().ConfigureAwait(false) is not null)
             await ForeignEvents.SetAside(system, group, settings).ConfigureAwait(false);
         var shard = ShardPlace.Of(group);
@@ -310,6 +315,8 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
             return RecoveryEvents.Of(
                 ledger, settings.Node, next, note, plan.Now, Random.Shared.NextInt64(), plan.Numbering);
         }).ConfigureAwait(false);
+        if (isRefused)
+            await AcceptJournal().ConfigureAwait(false);
         if (plan.IsAlone && shard is { Count: > 0 })
             await PlacementOf(shard.Name).MarkAlone(forgetsOthers: true).ConfigureAwait(false);
         return report;
@@ -336,9 +343,15 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     /// <summary>Only a recovery may continue with another journal.</summary>
     internal void RequireOwnJournal()
     {
-        var guard = JournalGuard.Of(system.Settings.Config, settings);
-        if (guard?.WhyNotOwn(RaftNode.NameOnDisk(group, settings.Node)) is { } other)
+        if (Guard?.WhyNotOwn(Id) is { } other)
             throw new InvalidDataException(other);
+    }
+
+    /// <summary>Lets the node start with a journal that it refuses. Only a recovery may do this.</summary>
+    internal Task AcceptJournal()
+    {
+        system.Log.Warning("{0} continues with this journal, without the writes that only its former one has", Id);
+        return Task.Run(() => Guard!.Accept(Id, _images));
     }
 
     /// <summary>Writes to a journal that is readable to its end.</summary>
@@ -374,7 +387,7 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
     private async Task<JournalReport> Run(
         Action<JournalRecord> each, Func<Ledger, IReadOnlyList<RaftEvent>> write, LedgerSnapshot? snapshot)
     {
-        using var held = NodeLock.TryTake(system, settings, RaftNode.NameOnDisk(group, settings.Node), out var refusal);
+        using var held = NodeLock.TryTake(system, settings, Id, out var refusal);
         if (refusal is not null)
             return new JournalReport(new Ledger(), 0, refusal.Message) { IsRefusal = true };
         var done = new TaskCompletionSource<JournalReport>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -186,12 +186,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void StartDriver()
     {
         var stored = StoredNodes.Of(Context.System.Settings.Config, _setup.Settings);
-        JournalPlace place;
+        string? journal;
         try
         {
-            place = stored?.Guard?.Admit(
-                Journal, PersistenceId, _driver.Ledger, LastSequenceNr,
-                doubt => Context.GetLogger().Warning("{0}", doubt)) ?? default;
+            journal = stored?.Guard?.Admit(PersistenceId, _driver.Ledger, LastSequenceNr);
         }
         catch (ConfigurationException refusal)
         {
@@ -209,7 +207,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             () => EmptyNodeCheck.Of(
                 _setup.Group, Me, [.. stored?.ListAround(_setup.Group, Me) ?? [], .. _setup.DataBeside()])
                 ?? _setup.SetVeto(),
-            _setup.HostVeto, place);
+            _setup.HostVeto, journal);
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using SQLitePCL;
@@ -76,9 +75,6 @@ internal sealed class EventTable : IDisposable
 
     /// <summary>Whether the transactions since the last checkpoint have filled the write-ahead log.</summary>
     public bool NeedsCheckpoint => (long)WrittenPages(reset: false) * _pageBytes >= CheckpointBytes;
-
-    /// <summary>What tells this file from other journals and from its copies.</summary>
-    public JournalStamp Stamp => _file.StampOf(File);
 
     /// <summary>Starts a transaction. It takes the write lock at once, so that it cannot lack it later.</summary>
     public void Begin() => Step(ref _begin, "BEGIN IMMEDIATE");
@@ -170,12 +166,6 @@ internal sealed class EventTable : IDisposable
         Commit();
     }
 
-    /// <summary>Stores a new identity in the <see cref="Stamp"/>.</summary>
-    public void CreateIdentity() => SetInHeader("application_id", Random.Shared.Next(1, int.MaxValue));
-
-    /// <summary>Stores a generation in the <see cref="Stamp"/>.</summary>
-    public void SetGeneration(int generation) => SetInHeader("user_version", generation);
-
     /// <summary>Returns some unused space to the file system. Returns whether another step is due.</summary>
     public bool Shrink(bool keepsRoom = true) => _file.Shrink(keepsRoom);
 
@@ -186,10 +176,6 @@ internal sealed class EventTable : IDisposable
         _insert?.Dispose();
         SqliteFile.Close(_file);
     }
-
-    /// <summary>Stores a number in the database itself, and not only in its log.</summary>
-    private void SetInHeader(string name, int value) =>
-        _file.Run($"PRAGMA {name} = {value}; PRAGMA wal_checkpoint(PASSIVE)");
 
     private void Insert(IPersistentRepresentation e, ReadOnlySpan<byte> payload, int serializerId, string manifest)
     {

@@ -1,78 +1,58 @@
 using System.Globalization;
-using System.Text;
 using Raft.Actors.Driver;
 
 namespace Raft.Actors.Storage;
 
-/// <summary>One file for each node, beside its snapshots, with the stamp of the journal that it has used.</summary>
+/// <summary>
+/// What 0.7.0 and 0.8.0 have recorded of a journal outside the data folder, in one file for each node: beside the
+/// snapshots, the stamp of the journal that it has used; and beside a journal, that it has refused that one.
+/// </summary>
 /// <param name="snapshots">The database of the snapshots.</param>
-internal sealed class JournalNotes(string snapshots)
+/// <param name="journal">The database of the journal.</param>
+internal sealed class JournalNotes(string snapshots, string journal)
 {
-    private const string LastGeneration = ".generation";
+    /// <summary>What follows the name of a journal in that of the folder with its refusals.</summary>
+    public const string RefusalsEnding = "-refused";
 
     private const int MostBytes = 128;
 
     private string Folder => snapshots + "-journals";
 
-    /// <summary>Whether the nodes of these snapshots keep notes.</summary>
-    public bool AreKept => Directory.Exists(Folder);
+    /// <summary>Whether the journal of these snapshots has ever been elsewhere or missing.</summary>
+    public bool HasBeenAway => Directory.Exists(Folder);
 
-    /// <summary>The nodes that have a note. The folder is listed only when a caller enumerates them.</summary>
-    public IEnumerable<string> Ids()
+    /// <summary>Records that the journal is missing.</summary>
+    public void MarkAway()
     {
-        foreach (var path in AreKept ? Directory.GetFiles(Folder).Except([FileOf(LastGeneration)]) : [])
-            yield return Path.GetFileName(path);
-    }
-
-    /// <summary>Makes all nodes of these snapshots keep notes.</summary>
-    public void Keep()
-    {
-        if (!AreKept)
+        if (!HasBeenAway)
             DurableFile.MakeFolder(Folder);
     }
 
     /// <summary>A node's note. Null if it is missing or unreadable.</summary>
     public JournalStamp? Read(string id) => TextOf(id).Split(' ') switch
     {
-        [var first, var second, var birth] when NumberIn(first) is { } identity && NumberIn(second) is { } generation =>
-            new JournalStamp(identity, generation, birth),
+        [var first, var second, _] when NumberIn(first) is { } identity && NumberIn(second) is { } generation =>
+            new JournalStamp(identity, generation),
         _ => null,
     };
 
-    /// <summary>A generation above a journal's own, and above all that its copies have got from this folder.</summary>
-    public int NextGeneration(int own)
-    {
-        Keep();
-        var next = Math.Max(own, NumberIn(TextOf(LastGeneration)) ?? 0) + 1;
-        DurableFile.Write(FileOf(LastGeneration), Encoding.UTF8.GetBytes(next.ToString(CultureInfo.InvariantCulture)));
-        return next;
-    }
+    public bool HasRefused(string id) => File.Exists(RefusalOf(id));
 
-    /// <summary>
-    /// An outdated note would mislead its node, so a change is durable. The first note is not synced, because a
-    /// thousand shards may write theirs at once, and the check also works without one.
-    /// </summary>
-    public void Write(string id, JournalStamp stamp)
-    {
-        Keep();
-        var text = FormattableString.Invariant($"{stamp.Identity} {stamp.Generation} {stamp.Birth}");
-        if (!File.Exists(FileOf(id)))
-            File.WriteAllText(FileOf(id), text);
-        else
-            DurableFile.Write(FileOf(id), Encoding.UTF8.GetBytes(text));
-    }
+    public void DeleteNote(string id) => DurableFile.Delete(NoteOf(id));
 
-    public void Delete(string id) => DurableFile.Delete(FileOf(id));
-
-    private string FileOf(string id) => Path.Combine(Folder, id);
+    public void DeleteRefusal(string id) => DurableFile.Delete(RefusalOf(id));
 
     private static int? NumberIn(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var n) ? n : null;
 
-    private string TextOf(string name)
+    private string NoteOf(string id) => Path.Combine(Folder, id);
+
+    private string RefusalOf(string id) => Path.Combine(journal + RefusalsEnding, id);
+
+    private string TextOf(string id)
     {
         try
         {
-            return new FileInfo(FileOf(name)) is { Exists: true, Length: <= MostBytes } file
+            return new FileInfo(NoteOf(id)) is { Exists: true, Length: <= MostBytes } file
                 ? File.ReadAllText(file.FullName).Trim()
                 : "";
         }

@@ -92,6 +92,9 @@ internal static class NativeFiles
             File.SetUnixFileMode(to.SafeFileHandle, mode);
     }
 
+    /// <summary>The identity of all files where the system tells none.</summary>
+    public static UInt128 AnyIdentity => 1;
+
     /// <summary>
     /// The device and the inode of a file, or null if there is none. It follows links, and does not open the file,
     /// because closing it would release SQLite's locks. Without <c>statx</c>, all files have the same identity.
@@ -100,22 +103,8 @@ internal static class NativeFiles
     {
         NoEntry or NoFolder => null,
         0 => new UInt128(PairAt(status, Device), PairAt(status, Inode)),
-        _ => Followed(path).Exists ? (UInt128?)1 : null,
+        _ => Followed(path).Exists ? (UInt128?)AnyIdentity : null,
     };
-
-    /// <summary>
-    /// Tells a file from its copies, also after a reboot. That can change the number of its device, so the time of its
-    /// creation is used instead where the file system has one. It follows links, and does not open the file.
-    /// </summary>
-    public static string BirthOf(string path)
-    {
-        const int WantsBirth = 0x800, Seconds = 20, Nanoseconds = 22;
-        if (ReadStatus(path, WantsInode | WantsBirth, out var status) != 0)
-            return $"{Followed(path).CreationTimeUtc.Ticks:x}";
-        return (status[0] & WantsBirth) == 0
-            ? $"{PairAt(status, Inode):x}-{PairAt(status, Device):x}"
-            : $"{PairAt(status, Inode):x}-{PairAt(status, Seconds):x}-{status[Nanoseconds]:x}";
-    }
 
     /// <summary>The file itself, or the target if it is a link.</summary>
     public static FileSystemInfo Followed(string path) => new FileInfo(path) is var file && file.LinkTarget is null

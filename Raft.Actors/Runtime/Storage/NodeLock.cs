@@ -8,8 +8,6 @@ namespace Raft.Actors.Storage;
 /// <summary>
 /// The right to use a node's files: two copies of a node would both lead. One process has a journal, by its
 /// <see cref="FileLock"/>. Its nodes can share that file, also from several actor systems, but each runs only once.
-/// A journal that is a symbolic link is locked beside the link and beside its target, because another folder may lead
-/// to the same target.
 /// </summary>
 internal sealed class NodeLock : IDisposable
 {
@@ -20,7 +18,6 @@ internal sealed class NodeLock : IDisposable
     private readonly CountdownEvent _uses = new(1);     // the holder, and its work on other threads
     private readonly string _journal;
     private readonly ActorSystem _system;
-    private NodeLock? _ofTarget;
     private string? _node;
     private int _isDisposed;
 
@@ -73,7 +70,7 @@ internal sealed class NodeLock : IDisposable
             return null;
         try
         {
-            return new NodeLock(file, node, system).Enter().EnterTarget();
+            return new NodeLock(file, node, system).Enter();
         }
         catch (FileLock.InUseException used)
         {
@@ -137,10 +134,7 @@ internal sealed class NodeLock : IDisposable
         Leave();
         _uses.Wait(LongestWait);
         lock (Journals)
-        {
             _node = null;
-            _ofTarget?._node = null;
-        }
     }
 
     private void Leave()
@@ -149,28 +143,12 @@ internal sealed class NodeLock : IDisposable
         {
             if (!_uses.Signal())
                 return;
-            _ofTarget?.Leave();
             var (file, users) = Journals[_journal];
             users.Remove(this);
             if (users.Count > 0)
                 return;
             Journals.Remove(_journal);
             file.Dispose();
-        }
-    }
-
-    private NodeLock EnterTarget()
-    {
-        try
-        {
-            if (SqliteFile.TargetOf(_journal) is { } target)
-                _ofTarget = new NodeLock(target, _node, _system).Enter();
-            return this;
-        }
-        catch
-        {
-            Dispose();
-            throw;
         }
     }
 

@@ -70,9 +70,10 @@ internal sealed record RecordTable(string File, Func<SqliteConnection, TableName
     /// </summary>
     private string Source()
     {
-        if (new FileInfo(File).LinkTarget is not null || System.IO.File.Exists(File + "-wal"))
-            return File;
-        var path = string.Join('/', File.Split(Path.DirectorySeparatorChar).Select(Uri.EscapeDataString));
+        var file = SqliteFile.TargetOf(File) ?? File;
+        if (System.IO.File.Exists(file + "-wal"))
+            return file;
+        var path = string.Join('/', file.Split(Path.DirectorySeparatorChar).Select(Uri.EscapeDataString));
         return $"file:///{path.TrimStart('/').Replace("%3A", ":", StringComparison.Ordinal)}?immutable=1";
     }
 
@@ -133,7 +134,7 @@ internal sealed record RecordTable(string File, Func<SqliteConnection, TableName
         public IEnumerable<RaftEvent> Recoveries(string id) => Select<RaftEvent>(id, "manifest = 'RF'");
 
         /// <summary>The stamp of a journal.</summary>
-        public JournalStamp Stamp() => connection.StampOf(table.File);
+        public JournalStamp Stamp() => connection.StampOf();
 
         /// <summary>The mark of a node, or null.</summary>
         public HighWaterMark? MarkOf(string id) =>

@@ -189,8 +189,8 @@ internal static class SqliteFile
     public static int PageBytes(this SqliteConnection connection) => (int)connection.Number("page_size");
 
     /// <summary>A journal's stamp, in the two numbers of the header that SQLite leaves to the application.</summary>
-    public static JournalStamp StampOf(this SqliteConnection connection, string file) => new(
-        (int)connection.Number("application_id"), (int)connection.Number("user_version"), NativeFiles.BirthOf(file));
+    public static JournalStamp StampOf(this SqliteConnection connection) =>
+        new((int)connection.Number("application_id"), (int)connection.Number("user_version"));
 
     /// <summary>
     /// Whether the content of a file can have caused a failure to read it. A flipped bit can also rename a column,

@@ -33,7 +33,6 @@ internal sealed class SqliteJournal : ActorBase
     private readonly TransactionPace _pace = new(static () => MachineClock.Instance.Now);
     private readonly List<WriteMessages> _waiting = [];
     private readonly Queue<ReplayMessages> _replays = new();
-    private readonly Dictionary<string, IOException> _barred = [];      // the nodes whose notes are outdated
     private NodeLock? _lock;
     private EventTable? _events;
     private OpenedFile? _opened, _openedLog;
@@ -71,7 +70,6 @@ internal sealed class SqliteJournal : ActorBase
                 Store();                        // the actor may have stopped during its write
                 Forget(forget.PersistenceId, hasForgotten: false);
                 break;
-            case ClaimedBy claim: Note(claim); break;
             case ContinueForget forget: Forget(forget.PersistenceId, hasForgotten: true); break;
             case ContinueShrink shrink: Delete(shrink.Request, hasDeleted: true); break;
             case ReplayMessages replay:
@@ -173,7 +171,7 @@ internal sealed class SqliteJournal : ActorBase
                 foreach (var envelope in request.Messages)
                 {
                     foreach (var e in EventsOf(envelope))
-                        Events.Insert(_barred.TryGetValue(e.PersistenceId, out var why) ? throw why : e);
+                        Events.Insert(e);
                 }
             }
 
@@ -281,26 +279,6 @@ internal sealed class SqliteJournal : ActorBase
         }
     }
 
-    private void Note(ClaimedBy claim)
-    {
-        _barred.Remove(claim.PersistenceId);
-        try
-        {
-            _opened?.Verify();                  // after a late mount, the open file is not the one at its path
-            claim.Guard.Note(claim.PersistenceId, Events, claim.OutdatesCopies);
-        }
-        catch (Exception failure)
-        {
-            Close();
-            var problem = $"{claim.PersistenceId} cannot record which journal it uses. Check the disks, and that this "
-                + $"process may write the folder of the note: {failure.Message}";
-            // An outdated note would let the node go back to its former journal. A missing one only makes it stricter.
-            if (claim.Guard.HasNote(claim.PersistenceId))
-                _barred[claim.PersistenceId] = new IOException(problem, failure);
-            Context.GetLogger().Warning("{0}", problem);
-        }
-    }
-
     /// <summary>Sends the next events to an actor that starts, and continues later if there are more.</summary>
     private void Replay(ReplayMessages request)
     {
@@ -344,10 +322,6 @@ internal sealed class SqliteJournal : ActorBase
 
     /// <summary>Makes the journal look as if a stopped actor had never used it.</summary>
     internal sealed record ForgetActor(string PersistenceId) : INoSerializationVerificationNeeded;
-
-    /// <summary>Records that a node uses this journal.</summary>
-    internal sealed record ClaimedBy(string PersistenceId, JournalGuard Guard, bool OutdatesCopies)
-        : INoSerializationVerificationNeeded;
 
     // This message arrives after all writes that are in the mailbox already, so they all are in one transaction.
     private sealed class StoreWaiting

@@ -20,6 +20,7 @@ public sealed class RemovedSettingsSpecs : IDisposable
 
     [Theory]
     [InlineData("caught-up-entries", "64", Advice)]
+    [InlineData("accept-lost-entries", "on", Advice)]
     [InlineData("vote-by-mark", "off", Advice)]
     [InlineData("journal-dispatcher.throughput", "1", Advice)]
     [InlineData("journal-dispatcher.dedicated-thread-pool.thread-count", "4", Advice)]

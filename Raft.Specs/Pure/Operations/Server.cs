@@ -58,12 +58,6 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     /// <summary>Whether its node has been ready after any turn.</summary>
     public bool HasBeenReady { get; set; }
 
-    /// <summary>Gets the start of the node, and runs it unless the node refuses its files.</summary>
-    public Action<Action> StartsNode { get; set; } = start => start();
-
-    /// <summary>Called before the disk is replaced, or null.</summary>
-    public Action? BeforeWipe { get; set; }
-
     public bool IsRunning => node.Role is not null;
 
     /// <summary>The ledger of its last start.</summary>
@@ -82,7 +76,7 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
             return;
         if (node.IsOld && node.Disk.IsEmpty)
             node.Disk.Write([new NodeBootstrapped("simulated", Id, cluster.Random.NextInt64(1, long.MaxValue), File)]);
-        StartsNode(() => node.Start(File));
+        node.Start(File);
     }
 
     public void Stop()
@@ -94,7 +88,6 @@ internal sealed class Server(SimulatedNode node, SimulatedCluster cluster, Write
     public void Wipe()
     {
         Stop();
-        BeforeWipe?.Invoke();
         node.ReplaceDisk();
         Forget();
     }

@@ -39,14 +39,12 @@ public sealed class FileWritingSpecs
         // These only read.
         ("/WriteAheadLog.cs", Opens), ("/BackupOptions.cs", Opens), ("/OpenedFile.cs", ["NativeFiles::IdentityOf"]),
         ("/UnlockedJournal.cs", Opens), ("/RollbackJournal.cs", Opens),
-        ("/Disks.cs", ["NativeFiles::IdentityOf"]), ("/SqliteFile.cs", ["NativeFiles::BirthOf"]),
-        ("/JournalRefusals.cs", ["NativeFiles::Followed"]),
+        ("/Disks.cs", ["NativeFiles::IdentityOf"]),
+        ("/JournalMove.cs", ["NativeFiles::Followed", "NativeFiles::IdentityOf", "NativeFiles::get_AnyIdentity"]),
         // An image counts only after DurableFile.Complete, and a start deletes those that no snapshot has.
         ("/ImageFolder.cs", [.. Opens, .. Deletes]),
         // The archive backs no promise, and the audit log may lose its last lines.
         ("/ArchiveFolder.cs", [.. Opens, .. Deletes, .. Folders]), ("/AuditLog.cs", Opens),
-        // A start replaces a note that was lost.
-        ("/JournalNotes.cs", ["File::Write"]),
         // An old backup that returns is deleted again.
         ("/BackupFolder.cs", Deletes),
         // These files end with their process.

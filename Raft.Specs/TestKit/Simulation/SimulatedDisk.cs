@@ -21,18 +21,6 @@ internal sealed class SimulatedDisk : MemoryImages
     /// <summary>The number of events that are not deleted.</summary>
     public int Kept => _events.Count;
 
-    /// <summary>The journal alone, for an operator who copies it or mounts another while the node is down.</summary>
-    public (long Deleted, RaftEvent[] Kept) Journal
-    {
-        get => (_deleted, [.. _events]);
-        set
-        {
-            _events.Clear();
-            _events.AddRange(value.Kept);
-            _deleted = value.Deleted;
-        }
-    }
-
     /// <summary>The latest snapshot, if there is one, and the number of the last event that it covers.</summary>
     public (long Position, LedgerSnapshot? Record) Latest =>
         _snapshots.Count > 0 ? (_snapshots.Keys[^1], _snapshots.Values[^1]) : default;
@@ -63,7 +51,11 @@ internal sealed class SimulatedDisk : MemoryImages
     public void Write(IReadOnlyList<RaftEvent> events)
     {
         if (Written < Latest.Position)
-            Journal = (Latest.Position, []);    // the numbers continue after the snapshot
+        {
+            _events.Clear();
+            _deleted = Latest.Position;         // the numbers continue after the snapshot
+        }
+
         _events.AddRange(events);
         foreach (var happened in events)
             Note(happened);

@@ -69,9 +69,6 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
     /// <summary>Looks at the other data in the node's folder, or null if the disk is the node's alone.</summary>
     public Func<string?>? FindVeto { get; set; }
 
-    /// <summary>Where its journal lies at the next start.</summary>
-    public JournalPlace JournalPlace { get; set; }
-
     /// <summary>The fault of the release with which it starts next, or null.</summary>
     public MachineDefect? Defect { get; set; }
 
@@ -115,7 +112,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             Observer ?? new StepObserver(this, cluster), IsOld ? null : Disk.Archive);
         (_driver, _isStarting) = (driver, true);
         Disk.Recover(driver);
-        driver.Start(incarnation, _repairs, FindVeto, journal: JournalPlace);
+        driver.Start(incarnation, _repairs, FindVeto);
         while (_whilePaused.TryDequeue(out var next))
             next();
         _isStarting = false;

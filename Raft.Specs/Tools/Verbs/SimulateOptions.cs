@@ -60,9 +60,6 @@ internal sealed record SimulateOptions
     /// <summary>Whether operators restore one shard while its hosts run.</summary>
     public bool ShardRestore { get; private init; }
 
-    /// <summary>Whether an operator unmounts, copies, empties and recovers journals.</summary>
-    public bool Mounts { get; private init; }
-
     /// <summary>Whether the seeds run a placed set of shards.</summary>
     public bool Placement { get; private init; }
 
@@ -97,7 +94,6 @@ internal sealed record SimulateOptions
         var slips = verb.Flag("--slips", "With an operator who follows a runbook of the manual, and makes one slip");
         var byOrder = verb.Flag("--by-order", "With --slips: all nodes have raft.founders = none");
         var shard = verb.Flag("--shard-restore", "With operators who restore a shard while its hosts run and crash");
-        var mounts = verb.Flag("--mounts", "With an operator who unmounts, copies, empties and recovers journals");
         var placement = verb.Flag("--placement", "With seven hosts in three zones that place the shards of a set");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
@@ -123,7 +119,6 @@ internal sealed record SimulateOptions
             Slips = slips(line),
             ByOrder = byOrder(line),
             ShardRestore = shard(line),
-            Mounts = mounts(line),
             Placement = placement(line),
             Trace = trace(line),
             Record = record(line),
@@ -157,8 +152,6 @@ internal sealed record SimulateOptions
             throw new UsageException("--tables takes one of --rollouts, --migrations and --history, and all need it");
         if (ShardRestore && (Operator || others != new SimulateOptions { ShardRestore = true }))
             throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
-        if (Mounts && (Operator || others != new SimulateOptions { Mounts = true }))
-            throw new UsageException("--mounts takes only --seeds, --seed, --minutes and --trace");
         if (Placement && (Operator || others != new SimulateOptions { Placement = true }))
             throw new UsageException("--placement takes only --seeds, --seed, --minutes and --trace");
         return Operator && others != new SimulateOptions { Journal = Journal }

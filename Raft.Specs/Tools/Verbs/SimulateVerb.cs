@@ -3,7 +3,6 @@ using Raft.Host.Output;
 using Raft.Specs.Pure.Groups.Shards.Placement;
 using Raft.Specs.Pure.Groups.Shards.Restore;
 using Raft.Specs.Pure.Operations;
-using Raft.Specs.Pure.Operations.Mounts;
 using Raft.Specs.Pure.Operations.Slips;
 using Raft.Testing.Simulation;
 using Spectre.Console;
@@ -46,8 +45,6 @@ internal static class SimulateVerb
 
         if (options.ShardRestore)
             return ShardRestoreRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
-        if (options.Mounts)
-            return MountRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Placement)
             return PlacementRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Operator)
@@ -80,8 +77,6 @@ internal static class SimulateVerb
             return SlipsTable.Run(options.Seed ?? 1, seeds, limit, Command, options.ByOrder);
         if (options.ShardRestore)
             return ShardRestoreTable.Run(options.Seed ?? 1, seeds, limit, Command);
-        if (options.Mounts)
-            return MountsTable.Run(options.Seed ?? 1, seeds, limit, Command);
         if (options.Placement)
             return PlacementTable.Run(options.Seed ?? 1, seeds, limit, Command);
         if (options.Operator)

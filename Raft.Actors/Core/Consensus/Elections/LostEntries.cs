@@ -60,9 +60,6 @@ internal sealed class LostEntries(Replica replica)
     /// <summary>Whether the log ends before <see cref="End"/> or before <see cref="Bound"/>.</summary>
     public bool MayBeMissing => AreMissing || IsBelowBound;
 
-    /// <summary>Whether the entries may still be on another disk, so that only an operator may give them up.</summary>
-    public bool NeedsConsent { get; set; }
-
     /// <summary>Whether the log still lacks entries that a leader can send again.</summary>
     public bool AreMissing => !EntryLog.Covers(replica.Ledger.Log.End, End);
 
@@ -87,8 +84,7 @@ internal sealed class LostEntries(Replica replica)
     public ClusterConfiguration MarkedMembers => ReliesOnMark ? _marked! : replica.Ledger.Configuration;
 
     /// <summary>
-    /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election. Or
-    /// none has the entries, and the node <see cref="NeedsConsent"/>.
+    /// Whether a repair is impossible: all voters have answered, and none with an intact state can win an election.
     /// </summary>
     public bool HasNoCopy => _hopelessSince is var (round, leaderAt)
         && leaderAt == replica.LeaseSince && _rounds >= round + RoundsBeforeStop;
@@ -166,8 +162,6 @@ internal sealed class LostEntries(Replica replica)
         if (_silent.Count == 0 && IsBelowBound)
             Bound = _longestSound;
         if (_silent.Count == 0 && LacksState && !FindsCopy())
-            return;
-        if (_silent.Count == 0 && !LacksState && NeedsConsent && !Hopes(EntryLog.Covers(_longest, End)))
             return;
         if (_silent.Count > 0 || EntryLog.Covers(_longest, End))
             return;

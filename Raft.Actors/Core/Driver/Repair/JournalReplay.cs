@@ -25,8 +25,7 @@ internal sealed class JournalReplay(NodeDriver driver, Func<SecondCopy?> findCop
         if (happened is not NodeBootstrapped && Cover(position - 1) == RecoverySource.Stop && driver.Position == 0)
             throw new InvalidDataException(
                 "the snapshot that has replaced the earlier events is missing. Put the files of the snapshots "
-                + "back, or remove the node from the cluster and add it again with an empty data folder. If the "
-                + "journal is outside that folder, move it aside too");
+                + "back, or remove the node from the cluster and add it again with an empty data folder");
         if (position <= driver.Position)
             return;
         driver.Recover(happened, position);

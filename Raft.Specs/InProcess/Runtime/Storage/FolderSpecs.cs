@@ -139,33 +139,11 @@ public sealed class FolderSpecs : IAsyncLifetime
             "disk", new("n1"), StoredNodes.In(Path.Combine(_folder, used)).ListAround("disk", new("n1")));
     }
 
-    [UnixFact]
-    public async Task A_linked_journal_is_locked_under_both_names_and_its_log_is_checked()
+    [Fact]
+    public async Task A_node_does_not_start_while_its_journal_is_missing()
     {
-        var target = Path.Combine(_folder, "journal.db");
-        File.CreateSymbolicLink(_node.Journal, target);
-        _node.Start();
-        for (var n = 0; n < 10; n++)
-            await _node.Set($"key-{n}", $"value-{n}");
-        var isLocked = FileLock.IsHeld(target + ".lock") && FileLock.IsHeld(_node.Journal + ".lock");
-        File.Copy(target + "-wal", target + ".crashed");
-        await _node.Stop();
-
-        File.Move(target + ".crashed", target + "-wal", overwrite: true);
-        DiskNode.FlipInFile(target + "-wal", "value-3");
-        _node.Start();
-
-        Assert.True(isLocked);
-        Assert.Contains("journal.db-wal is damaged", await _node.ReasonOfEnd());
-    }
-
-    [UnixFact]
-    public async Task A_node_does_not_start_while_the_disk_of_its_journal_is_not_mounted()
-    {
-        var target = Path.Combine(_folder, "journal.db");
-        File.CreateSymbolicLink(_node.Journal, target);
         await Fill(hasSnapshot: true);
-        File.Move(target, target + ".unmounted");
+        File.Move(_node.Journal, _node.Journal + ".away");
 
         DataFolder.Open(Own).Dispose();
         _node.Start();
@@ -175,7 +153,7 @@ public sealed class FolderSpecs : IAsyncLifetime
         await Akka.Persistence.Persistence.Instance.Apply(_node.System).CheckJournalHealthAsync(SqliteJournal.Section);
         await _node.Stop();
 
-        File.Move(target + ".unmounted", target);       // fails if the node has created the file
+        File.Move(_node.Journal + ".away", _node.Journal);      // fails if the node has created the file
         _node.Start();
         Assert.Equal("1", await _node.Get("x"));
     }

@@ -10,7 +10,7 @@ namespace Raft.Specs.InProcess.Runtime.Storage;
 /// <summary>The base of specs that start the nodes of one data folder with journals in various places.</summary>
 public abstract class JournalPlaceSpecs : IDisposable
 {
-    protected const string Usual = "raft.journal", Own = "own-journal", Consent = "raft.accept-lost-entries = on";
+    protected const string Usual = "raft.journal", Own = "own-journal";
 
     private readonly TempFolder _folder = TempFolder.Create("second-journal");
 
@@ -84,6 +84,13 @@ public abstract class JournalPlaceSpecs : IDisposable
         await new OfflineNode(host.Systems[0], group, SettingsOf(host)).Recover([host.MemberOf(0)], "a spec");
     }
 
-    /// <summary>Leaves the folder as 0.6.0 did.</summary>
-    private protected void ForgetNotes() => DurableFile.DeleteFolder(PathOf("snapshots.db-journals"));
+    /// <summary>Stamps a journal as 0.8.0 did outside the folder, and writes the notes of some groups.</summary>
+    private protected void Stamp(string journal, int identity, int generation, params string[] groups)
+    {
+        using (var file = DiskNode.Open(PathOf(journal)))
+            file.Run($"PRAGMA application_id = {identity}; PRAGMA user_version = {generation}");
+        Directory.CreateDirectory(PathOf("snapshots.db-journals"));
+        foreach (var group in groups)
+            File.WriteAllText(PathOf($"snapshots.db-journals/raft-{group}-h0"), $"{identity} {generation} 1-2-3");
+    }
 }

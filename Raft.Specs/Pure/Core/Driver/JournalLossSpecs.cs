@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
 
@@ -32,33 +31,6 @@ public sealed class JournalLossSpecs
         cluster.Restart(node);
 
         Assert.True(node.Replica.LacksEntries, "the node has forgotten that it lost an acknowledged entry");
-    }
-
-    /// <summary>A crash right after that write would otherwise let a copy without the new entries return.</summary>
-    [Fact]
-    public void A_repair_outdates_the_other_copies_before_it_writes_its_first_entry()
-    {
-        var cluster = new SimulatedCluster(3);
-        var leader = cluster.Elect();
-        var node = cluster.All.First(one => one != leader);
-        cluster.Ask(leader, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
-        cluster.Run(TimeSpan.FromSeconds(2));
-        var log = leader.Replica.Ledger.Log;
-        var lost = log[log.LastIndex];
-        node.Crash();
-        node.Disk.LoseLast(1);
-        List<long> endsWhenOutdated = [];
-        node.JournalPlace = new JournalPlace(OutdateCopies: () => endsWhenOutdated.Add(node.Disk.LastIndex));
-        cluster.Restart(node);
-
-        // The first message that the node gets from the leader already has the entry.
-        node.Tell(new Received(
-            leader.Id, new AppendEntries(lost.Term, lost.Index - 1, lost.Term, [lost], 0, 0, 0),
-            leader.Replica.Ledger.Bootstrap!.Incarnation));
-        cluster.Run(TimeSpan.FromSeconds(1));
-
-        Assert.Equal([lost.Index - 1], endsWhenOutdated);
-        Assert.False(node.Replica.LacksEntries);
     }
 
     /// <summary>After another loss, the node could otherwise vote for a second candidate in the same term.</summary>
@@ -114,59 +86,18 @@ public sealed class JournalLossSpecs
     }
 
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(2, 0)]
-    [InlineData(3, 3)]
-    public void Nodes_that_need_consent_stop_only_if_no_voter_has_the_entries(int damaged, int stopped)
-    {
-        List<string> reasons = [];
-        List<SimulatedNode> outdated = [];
-        var cluster = new SimulatedCluster(3) { OnStop = Added };
-        var leader = cluster.Elect();
-        cluster.Ask(leader, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
-        cluster.Run(TimeSpan.FromSeconds(2));
-        var last = leader.Replica.Ledger.Log.LastIndex;
-        foreach (var node in cluster.All)
-            node.Crash();
-        foreach (var node in cluster.All.Take(damaged))
-            node.Disk.LoseLast(1);
-
-        foreach (var node in cluster.All)
-        {
-            node.JournalPlace = new JournalPlace(Consent: "Mount the disk", OutdateCopies: () => outdated.Add(node));
-            cluster.Restart(node);
-        }
-
-        cluster.Run(TimeSpan.FromSeconds(30));
-
-        Assert.Equal(stopped, reasons.Count);
-        Assert.All(reasons, one => Assert.Matches($"no voter has the entries up to {last} .*Mount the disk", one));
-        Assert.All(cluster.All.Where(node => node.IsUp), node => Assert.True(node.AppliedIndex > last));
-        // A node that has stopped can still go back to its right disk, but a repaired one must not.
-        Assert.Equal(cluster.All.Take(damaged - stopped), outdated.OrderBy(node => node.Ordinal));
-
-        bool Added(string reason)
-        {
-            reasons.Add(reason);
-            return true;
-        }
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void With_consent_the_nodes_wait_for_the_last_voter_and_keep_what_it_has(bool hasLostItToo)
+    public void The_nodes_wait_for_the_last_voter_and_keep_what_it_has(bool hasLostItToo)
     {
         var cluster = new SimulatedCluster(3);
         var third = cluster.Elect();
         cluster.Ask(third, new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
         cluster.Run(TimeSpan.FromSeconds(2));
         var (term, last) = third.Replica.Ledger.Log.End;
-        cluster.Adjusts = settings => settings with { AcceptsLostEntries = true };
         foreach (var node in cluster.All)
         {
             node.Crash();
-            node.JournalPlace = new JournalPlace(Consent: "Mount the disk");
             if (node != third || hasLostItToo)
                 node.Disk.LoseLast(1);
         }

@@ -1,5 +1,4 @@
 using Raft.Actors.Consensus;
-using Raft.Actors.Driver;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Testing.Simulation;
@@ -13,16 +12,11 @@ namespace Raft.Specs.Pure.Core.Driver;
 public sealed class LaggingMarkSpecs
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);
-    private static readonly JournalPlace Outside = new(Consent: "Mount the disk");
 
-    [Theory]
-    [InlineData(false, false)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public void The_damaged_node_waits_for_the_voter_that_has_the_entry(bool isOutside, bool acceptsLoss)
+    [Fact]
+    public void The_damaged_node_waits_for_the_voter_that_has_the_entry()
     {
-        var (cluster, leader, damaged, behind) = Crash(isOutside);
-        cluster.Adjusts = settings => settings with { AcceptsLostEntries = acceptsLoss };
+        var (cluster, leader, damaged, behind) = Crash();
         var (term, last) = leader.Disk.ReadLedger().Log.End;
 
         cluster.Restart(behind);
@@ -60,7 +54,7 @@ public sealed class LaggingMarkSpecs
     }
 
     [Fact]
-    public void Without_a_bound_it_gives_up_no_entry_that_a_silent_voter_may_have_or_that_one_reports()
+    public void It_gives_up_no_entry_that_a_silent_voter_may_have_or_that_one_reports()
     {
         var (cluster, leader, damaged, behind) = Crash();
         cluster.Restart(damaged);
@@ -98,7 +92,7 @@ public sealed class LaggingMarkSpecs
     [Fact]
     public void The_nodes_also_wait_for_a_voter_that_their_lost_entries_have_added()
     {
-        var cluster = ClusterWithJournalsOutside();
+        var cluster = SettledCluster();
         var (first, leader) = (cluster.All.ToList(), cluster.Leader!);
         var written = first.ConvertAll(node => node.Disk.Written);
         var added = cluster.Add("n4");
@@ -128,7 +122,7 @@ public sealed class LaggingMarkSpecs
     [Fact]
     public void The_nodes_elect_a_voter_whose_new_disk_only_their_lost_entries_name()
     {
-        var cluster = ClusterWithJournalsOutside();
+        var cluster = SettledCluster();
         var leader = cluster.Leader!;
         var replaced = cluster.All.First(node => node != leader);
         var others = cluster.All.Where(node => node != replaced).ToList();
@@ -170,16 +164,9 @@ public sealed class LaggingMarkSpecs
         Assert.Equal("elsewhere:1", damaged.Reachable!.Members[leader.Id].Address);
     }
 
-    private static SimulatedCluster ClusterWithJournalsOutside()
+    private static SimulatedCluster SettledCluster()
     {
-        var cluster = new SimulatedCluster(3) { Adjusts = settings => settings with { AcceptsLostEntries = true } };
-        foreach (var node in cluster.All)
-        {
-            node.Crash();
-            node.JournalPlace = Outside;
-            cluster.Restart(node);
-        }
-
+        var cluster = new SimulatedCluster(3);
         cluster.Elect();
         cluster.Run(Long);
         return cluster;
@@ -209,8 +196,7 @@ public sealed class LaggingMarkSpecs
     private static Received From(SimulatedNode sender, PeerMessage message) =>
         new(sender.Id, message, sender.Disk.ReadLedger().Bootstrap!.Incarnation);
 
-    private static (SimulatedCluster, SimulatedNode Leader, SimulatedNode Damaged, SimulatedNode Behind) Crash(
-        bool isOutside = false)
+    private static (SimulatedCluster, SimulatedNode Leader, SimulatedNode Damaged, SimulatedNode Behind) Crash()
     {
         var cluster = new SimulatedCluster(3);
         var leader = cluster.Elect();
@@ -226,7 +212,6 @@ public sealed class LaggingMarkSpecs
         Assert.True(before < mark.LastLogIndex && mark.LastLogIndex < damaged.Disk.LastIndex);
         damaged.Disk.SaveMark(mark);
         damaged.Disk.LoseLast((int)(damaged.Disk.Written - written));
-        damaged.JournalPlace = isOutside ? Outside : default;
         return (cluster, leader, damaged, behind);
 
         void Commit(int value)

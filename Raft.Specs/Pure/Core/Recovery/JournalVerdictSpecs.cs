@@ -10,39 +10,31 @@ public sealed class JournalVerdictSpecs
 {
     /// <summary>
     /// Each combination matches exactly one row, so their order means nothing. The folder is empty, knows of no event
-    /// yet, or knows of 10. The last fact is whether the node has refused this path before.
+    /// yet, or knows of 10. The mark may name this file, and the node may have refused it before.
     /// </summary>
     private const string Table = """
-        place           | file by the note         | folder    | events  | refused | verdict
-        missed          | *                        | *         | *       | *       | Missing
-        inside          | *                        | *         | *       | *       | Own
-        inside-lacking  | *                        | *         | *       | *       | Unconfirmed
-        outside         | same,raised              | *         | *       | *       | Own
-        outside         | no-note                  | empty     | 0       | *       | Own
-        outside         | no-note                  | empty     | 9,10,11 | no      | Unknown
-        outside         | no-note                  | empty     | 9,10,11 | yes     | RefusedBefore
-        outside         | no-note,copy             | 0         | *       | *       | Own
-        outside         | no-note,copy,unclaimed   | 10        | 10,11   | *       | Own
-        outside         | no-note,copy,unclaimed   | 10        | 0,9     | *       | Another
-        outside         | copy,unclaimed,old,other | empty     | 0       | *       | Own
-        outside         | copy                     | empty     | 9,10,11 | no      | Own
-        outside         | copy                     | empty     | 9,10,11 | yes     | Outdated
-        outside         | unclaimed,old,other      | empty     | 9,10,11 | *       | Outdated
-        outside         | unclaimed                | 0         | 0       | *       | Outdated
-        outside         | unclaimed                | 0         | 9,10,11 | *       | Own
-        outside         | old,other                | 0         | *       | *       | Outdated
-        outside         | old,other                | 10        | *       | *       | Another
+        file by the note          | folder | events  | marked | refused | verdict
+        *                         | empty  | 0       | *      | *       | Own
+        no-note,current           | empty  | 9,10,11 | *      | no      | Own
+        no-note,current           | empty  | 9,10,11 | *      | yes     | Outdated
+        unstamped,old,other       | empty  | 9,10,11 | *      | *       | Outdated
+        no-note,current           | 0      | *       | *      | *       | Own
+        unstamped                 | 0      | 0       | *      | *       | Outdated
+        unstamped                 | 0      | 9,10,11 | *      | *       | Own
+        old,other                 | 0      | *       | *      | *       | Outdated
+        no-note,current,unstamped | 10     | 10,11   | *      | *       | Own
+        no-note,current,unstamped | 10     | 9       | yes    | *       | Own
+        no-note,current,unstamped | 10     | 9       | no     | *       | Another
+        no-note,current,unstamped | 10     | 0       | *      | *       | Another
+        old,other                 | 10     | *       | *      | *       | Another
         """;
 
-    private static readonly JournalStamp Noted = new(Identity: 7, Generation: 1, Birth: "own");
-    private static readonly string[] Places = ["missed", "inside", "inside-lacking", "outside"];
+    private static readonly JournalStamp Noted = new(Identity: 7, Generation: 1);
 
     private static readonly (string Name, JournalStamp Stamp)[] Files =
     [
-        ("same", Noted), ("raised", Noted with { Generation = 2 }),     // by another node that has chosen this file
-        ("copy", new(7, 1, "copy")), ("copy", new(7, 2, "copy")), ("old", new(7, 0, "own")), ("old", new(7, 0, "copy")),
-        ("other", new(8, 1, "own")), ("other", new(8, 2, "copy")),
-        ("unclaimed", new(0, 0, "own")), ("unclaimed", new(0, 0, "copy")),
+        ("current", Noted), ("current", new(7, 2)),     // raised by another node that has chosen this file
+        ("old", new(7, 0)), ("other", new(8, 1)), ("other", new(8, 2)), ("unstamped", JournalStamp.None),
     ];
 
     [Fact]
@@ -56,7 +48,6 @@ public sealed class JournalVerdictSpecs
             var row = Assert.Single(rows, row => words.Zip(row).All(
                 cell => cell.Second == "*" || cell.Second.Split(',').Contains(cell.First)));
             Assert.True(row[^1] == $"{facts.Verdict}", $"{string.Join(" | ", words)} is {facts.Verdict}");
-            Assert.Equal(row[^1] is "Another" or "Outdated" or "RefusedBefore", facts.IsForeign);
             used.Add(row);
         }
 
@@ -86,20 +77,13 @@ public sealed class JournalVerdictSpecs
         JournalFacts.LacksEntriesOfAnother(mark, "journal.db/events", ledger, position);
 
     private static IEnumerable<(string[] Words, JournalFacts Facts)> Combinations() =>
-        from place in Places
         from file in Files
         from note in (JournalStamp?[])[Noted, null]
         from last in (long?[])[null, 0, 10]
         from highest in (long[])[0, 9, 10, 11]
-        from flags in Enumerable.Range(0, 8)    // the two higher ones are facts that the place leaves open
+        from marked in (string[])["yes", "no"]
+        from refused in (string[])["yes", "no"]
         select (
-            new[]
-            {
-                place, note is null ? "no-note" : file.Name, last is null ? "empty" : $"{last}", $"{highest}",
-                (flags & 1) != 0 ? "yes" : "no",
-            },
-            new JournalFacts(
-                file.Stamp, highest, note, last, WasRefused: (flags & 1) != 0, IsMissed: place == "missed",
-                IsInside: place == "missed" ? (flags & 2) != 0 : place != "outside",
-                MayBeElsewhere: place is "missed" or "outside" ? (flags & 4) != 0 : place != "inside"));
+            new[] { note is null ? "no-note" : file.Name, last?.ToString() ?? "empty", $"{highest}", marked, refused },
+            new JournalFacts(file.Stamp, highest, note, last, marked == "yes", refused == "yes"));
 }

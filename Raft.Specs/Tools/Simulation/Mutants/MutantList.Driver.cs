@@ -4,14 +4,13 @@ using Raft.Actors.Offline;
 using Raft.Specs.Pure.Core.Consensus;
 using Raft.Specs.Pure.Core.Driver;
 using Raft.Specs.Pure.Core.Recovery;
-using Raft.Specs.Pure.Operations.Mounts;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
 /// <summary>Mutants of the driver: the order of a turn, snapshots, clients and their calls.</summary>
 internal static partial class MutantList
 {
-    private const string Mounts = nameof(MountSpecs), Verdicts = nameof(JournalVerdictSpecs);
+    private const string Verdicts = nameof(JournalVerdictSpecs);
 
     private static readonly IReadOnlyList<Mutant> OfTheDriver =
     [
@@ -174,9 +173,6 @@ internal static partial class MutantList
         new("forgets at the next restart that its journal lost anything", nameof(JournalLossDetector),
             "            images.SaveMark(mark with { Position = long.MaxValue });\n",
             "            _ = mark;\n") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
-        new("gives lost entries up without an operator's consent", nameof(LostEntries),
-            "!LacksState && NeedsConsent &&",
-            "LacksState && NeedsConsent &&") { IsForSpecs = true, Spec = nameof(JournalLossSpecs) },
         new("votes as if its mark had all that it lost", nameof(LostEntries),
             "= (Unknown, marked)", "= (End, marked)") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("withholds no vote after a loss", nameof(NodeDriver),
@@ -200,22 +196,16 @@ internal static partial class MutantList
         new("stays silent if its journal has lost all its entries", nameof(Founding),
             "&& replica.Lost.ReliesOnMark", "&& replica.Lost.LacksState")
         { IsForSpecs = true, Spec = nameof(LostEntriesSpecs) },
-        new("takes an outdated copy of its journal", nameof(JournalFacts),
-            "Highest > 0 : Noted.IsCurrent(Found)", "Highest > 0 : true") { IsForSpecs = true, Spec = Mounts },
+        new("takes an outdated copy of its journal", nameof(JournalStamp),
+            " && found.Generation >= Generation", "") { IsForSpecs = true, Spec = Verdicts },
         new("takes a short copy of its journal", nameof(JournalFacts),
-            "_ when Highest >= LastEvent &&", "_ when Highest >= 0 &&") { IsForSpecs = true, Spec = Verdicts },
+            "(IsMarked && Highest > 0)", "Highest > 0") { IsForSpecs = true, Spec = Verdicts },
+        new("takes an empty journal after its own was missing", nameof(JournalFacts),
+            "(IsMarked && Highest > 0)", "IsMarked") { IsForSpecs = true, Spec = Verdicts },
         new("takes a refused journal once its folder is empty", nameof(JournalFacts),
-            "=> WasRefused ?", "=> Highest < 0 ?") { IsForSpecs = true, Spec = Mounts },
+            "!WasRefused && ", "") { IsForSpecs = true, Spec = Verdicts },
         new("takes an old journal after its deletion", nameof(JournalFacts),
-            "Noted.IsCurrent(Found) && !WasRefused", "!WasRefused") { IsForSpecs = true, Spec = Verdicts },
-        new("takes a copy of its journal for the file itself", nameof(JournalStamp),
-            "&& found.Birth == Birth", "") { IsForSpecs = true, Spec = Verdicts },
-        new("takes a journal that another group's claim has made current", nameof(JournalClaim),
-            "?.Outdates(found) == true", "is null") { IsForSpecs = true, Spec = Mounts },
-        new("takes a journal whose generation a former folder has counted", nameof(JournalClaim),
-            "noteOf(id)?.Identity != found.Identity ||", "") { IsForSpecs = true, Spec = Mounts },
-        new("takes any long journal after another group's claim", nameof(JournalClaim),
-            "users.Union([id])", "users.Take(0).Union([id])") { IsForSpecs = true, Spec = Mounts },
+            " && !IsUnlikeNote", "") { IsForSpecs = true, Spec = Verdicts },
         new("continues its snapshot with a former replica's events", nameof(EventOrigin),
             "disk.Incarnation != _incarnation",
             "disk.Incarnation == _incarnation") { IsForSpecs = true, Spec = nameof(EventOriginSpecs) },
