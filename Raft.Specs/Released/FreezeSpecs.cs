@@ -41,7 +41,6 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
         await FrozenServiceSpecs.AssertThePlacedTablesOpen(folder);
         await FrozenStockroomSpecs.AssertOpens(folder);
         await FrozenStockroomSpecs.AssertTheBackupRestores(folder);
-        await FrozenStockroomSpecs.AssertAnotherJournalIsRefused(folder);
         await FrozenDataSpecs.AssertTheRestoredStoreContinues(folder);
         await FrozenJournalSpecs.AssertOpens(folder, systems);
         FrozenDataSpecs.AssertTheBackupOpens(folder);

@@ -4,6 +4,8 @@ using Raft.Actors.Machines;
 using Raft.Actors.Node;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
+using Raft.Specs.InProcess.Runtime.Storage;
 using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Released;
 using static Raft.Specs.Released.FrozenStockroom;
@@ -28,8 +30,9 @@ public sealed class FrozenStockroomSpecs
         AssertTheBackupRestores(Release.Of(version).Folder);
 
     [Theory]
-    [MemberData(nameof(Versions))]
-    public Task The_node_still_knows_its_journal_on_another_disk_and_refuses_a_longer_foreign_one(string version) =>
+    [InlineData("0.7.0")]
+    [InlineData("0.8.0")]
+    public Task After_the_move_the_node_still_knows_its_journal_and_refuses_a_longer_foreign_one(string version) =>
         AssertAnotherJournalIsRefused(Release.Of(version).Folder);
 
     internal static bool HasFill(string frozen) => Path.GetFileName(frozen) is "0.7.0" or "0.8.0";
@@ -37,7 +40,7 @@ public sealed class FrozenStockroomSpecs
     internal static async Task AssertOpens(string frozen)
     {
         using var folder = TempFolder.Create("frozen");
-        Folders.Copy(Path.Combine(frozen, Group), folder);
+        CopyAndMoveJournal(frozen, folder);
 
         await AssertContinues(folder, HasFill(frozen));
     }
@@ -57,7 +60,7 @@ public sealed class FrozenStockroomSpecs
         await AssertContinues(folder, HasFill(frozen));
     }
 
-    internal static async Task AssertAnotherJournalIsRefused(string frozen)
+    private static async Task AssertAnotherJournalIsRefused(string frozen)
     {
         using var folder = TempFolder.Create("frozen");
         using var other = TempFolder.Create("other");
@@ -67,8 +70,9 @@ public sealed class FrozenStockroomSpecs
             for (var number = 0; number < 200; number++)
                 await node.For<TableErrands>(Wait.Limit).Send(new Errands.Note("foreign"));
         });
-        Folders.Copy(Path.Combine(frozen, Group, NodeFolder), Path.Combine(folder, NodeFolder));
-        Folders.Copy(Path.Combine(other, JournalFolder), Path.Combine(folder, JournalFolder));
+        CopyAndMoveJournal(frozen, folder);
+        SqliteFile.Delete(Path.Combine(folder, NodeFolder, "journal.db"));
+        File.Copy(Path.Combine(other, NodeFolder, "journal.db"), Path.Combine(folder, NodeFolder, "journal.db"));
         using var system = SystemIn(folder);
 
         var failure = await Assert.ThrowsAsync<RaftNodeFailedException>(() =>
@@ -109,6 +113,15 @@ public sealed class FrozenStockroomSpecs
 
     private static bool NamesFill(NodeStatus status) => status.Symptoms.Any(
         one => one.Code == ProblemCode.FillFailing && one.Sentence.Contains("fill of items.Label"));
+
+    /// <summary>Copies a frozen folder, and moves its journal beside its snapshots as the refusal says.</summary>
+    private static void CopyAndMoveJournal(string frozen, string folder)
+    {
+        Folders.Copy(Path.Combine(frozen, Group), folder);
+        var journal = Path.Combine(folder, JournalFolder, "journal.db");
+        if (File.Exists(journal))
+            MovedJournalSpecs.Follow(JournalMove.RefusalOf(journal, Path.Combine(folder, NodeFolder))!);
+    }
 
     private static async Task AssertTheErrandsEnd(IRaftClient<Third> client)
     {

@@ -9,15 +9,14 @@ namespace Raft.Specs.Released;
 
 /// <summary>
 /// Writes the frozen folder and the backup of a <see cref="Stockroom"/> whose index build has taken one step.
-/// Its snapshot and its log each have a receipt, timers of both kinds and an open effect. Its journal lies
-/// outside the data folder.
+/// Its snapshot and its log each have a receipt, timers of both kinds and an open effect.
 /// </summary>
 internal static class FrozenStockroom
 {
     /// <summary>The name of the group, which is also that of its folder, and the name of its backup.</summary>
     public const string Group = "stockroom", BackupFile = "stockroom.raft";
 
-    /// <summary>The two folders in it: that of the journal, and that of all other files.</summary>
+    /// <summary>The folders in it. Only 0.7.0 and 0.8.0 had the journal in one of its own.</summary>
     public const string JournalFolder = "other-disk", NodeFolder = "node";
 
     public const string InSnapshot = "in the snapshot", InLog = "in the log";
@@ -73,7 +72,7 @@ internal static class FrozenStockroom
             raft {
               node = node-1
               members.node-1 = "127.0.0.1:21882"
-              journal.connection-string = "Data Source={{Made(JournalFolder)}}/journal.db"
+              journal.connection-string = "Data Source={{Made(NodeFolder)}}/journal.db"
               snapshots.connection-string = "Data Source={{Made(NodeFolder)}}/snapshots.db"
               {{(maxBytes is null ? "" : $"max-state-size = {maxBytes}B")}}
             }
