@@ -38,16 +38,13 @@ internal sealed record JournalFacts(
     public JournalVerdict Verdict => LastEvent switch
     {
         null => Highest == 0 || (!WasRefused && !IsUnlikeNote) ? JournalVerdict.Own : JournalVerdict.Outdated,
-        _ when MayBeNoted && (Highest >= LastEvent || (IsMarked && Highest > 0)) => JournalVerdict.Own,
+        _ when !IsUnlikeNote && (Highest >= LastEvent || (IsMarked && Highest > 0)) => JournalVerdict.Own,
         0 => JournalVerdict.Outdated,
         _ => JournalVerdict.Another,
     };
 
     /// <summary>Whether the node has a note of another file, or of a later generation of this one.</summary>
     public bool IsUnlikeNote => Noted?.IsCurrent(Found) == false;
-
-    // After a rollback, a release without stamps may have made the journal.
-    private bool MayBeNoted => !IsUnlikeNote || (Found.Identity == 0 && Highest > 0);
 
     /// <summary>
     /// The mark with which a node accepts a journal that an operator has chosen. If that has no event of the node, it

@@ -13,20 +13,18 @@ public sealed class JournalVerdictSpecs
     /// yet, or knows of 10. The mark may name this file, and the node may have refused it before.
     /// </summary>
     private const string Table = """
-        file by the note          | folder | events  | marked | refused | verdict
-        *                         | empty  | 0       | *      | *       | Own
-        no-note,current           | empty  | 9,10,11 | *      | no      | Own
-        no-note,current           | empty  | 9,10,11 | *      | yes     | Outdated
-        unstamped,old,other       | empty  | 9,10,11 | *      | *       | Outdated
-        no-note,current           | 0      | *       | *      | *       | Own
-        unstamped                 | 0      | 0       | *      | *       | Outdated
-        unstamped                 | 0      | 9,10,11 | *      | *       | Own
-        old,other                 | 0      | *       | *      | *       | Outdated
-        no-note,current,unstamped | 10     | 10,11   | *      | *       | Own
-        no-note,current,unstamped | 10     | 9       | yes    | *       | Own
-        no-note,current,unstamped | 10     | 9       | no     | *       | Another
-        no-note,current,unstamped | 10     | 0       | *      | *       | Another
-        old,other                 | 10     | *       | *      | *       | Another
+        file by the note | folder | events  | marked | refused | verdict
+        *                | empty  | 0       | *      | *       | Own
+        no-note,current  | empty  | 9,10,11 | *      | no      | Own
+        no-note,current  | empty  | 9,10,11 | *      | yes     | Outdated
+        old,other        | empty  | 9,10,11 | *      | *       | Outdated
+        no-note,current  | 0      | *       | *      | *       | Own
+        old,other        | 0      | *       | *      | *       | Outdated
+        no-note,current  | 10     | 10,11   | *      | *       | Own
+        no-note,current  | 10     | 9       | yes    | *       | Own
+        no-note,current  | 10     | 9       | no     | *       | Another
+        no-note,current  | 10     | 0       | *      | *       | Another
+        old,other        | 10     | *       | *      | *       | Another
         """;
 
     private static readonly JournalStamp Noted = new(Identity: 7, Generation: 1);
@@ -34,7 +32,7 @@ public sealed class JournalVerdictSpecs
     private static readonly (string Name, JournalStamp Stamp)[] Files =
     [
         ("current", Noted), ("current", new(7, 2)),     // raised by another node that has chosen this file
-        ("old", new(7, 0)), ("other", new(8, 1)), ("other", new(8, 2)), ("unstamped", JournalStamp.None),
+        ("old", new(7, 0)), ("other", new(8, 1)), ("other", new(8, 2)), ("other", JournalStamp.None),
     ];
 
     [Fact]

@@ -205,7 +205,7 @@ internal static partial class MutantList
         new("takes a refused journal once its folder is empty", nameof(JournalFacts),
             "!WasRefused && ", "") { IsForSpecs = true, Spec = Verdicts },
         new("takes an old journal after its deletion", nameof(JournalFacts),
-            " && !IsUnlikeNote", "") { IsForSpecs = true, Spec = Verdicts },
+            "!WasRefused && !IsUnlikeNote", "!WasRefused") { IsForSpecs = true, Spec = Verdicts },
         new("continues its snapshot with a former replica's events", nameof(EventOrigin),
             "disk.Incarnation != _incarnation",
             "disk.Incarnation == _incarnation") { IsForSpecs = true, Spec = nameof(EventOriginSpecs) },
