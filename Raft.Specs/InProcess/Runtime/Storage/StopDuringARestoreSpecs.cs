@@ -83,6 +83,8 @@ public sealed class StopDuringARestoreSpecs : IAsyncLifetime, IDisposable
     {
         private readonly KeyValueMachine _keys = new();
 
+        public int Level => ((IStateMachine)_keys).Level;
+
         public void Restore(Stream image, long index)
         {
             using var slow = new MemoryStream();
