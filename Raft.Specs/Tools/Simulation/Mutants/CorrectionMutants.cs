@@ -11,8 +11,8 @@ internal static class CorrectionMutants
     public static readonly IReadOnlyList<Mutant> All =
     [
         new("corrections: only the first row is compared", nameof(Corrector),
-            "found.Find(one => !AreEqual(one.Json, one.Row.Before))",
-            "found[..1].Find(one => !AreEqual(one.Json, one.Row.Before))") { Spec = Rows },
+            "found.Find(one => !StoredJson.AreEqual(one.Json, one.Row.Before))",
+            "found[..1].Find(one => !StoredJson.AreEqual(one.Json, one.Row.Before))") { Spec = Rows },
         new("corrections: a refused line keeps its first rows", nameof(Corrector),
             "IsDry || answer.Outcome is not (CorrectionOutcome.Applied or CorrectionOutcome.NoChange)", "IsDry")
         { Spec = Rows },
