@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Raft.Actors;
 using Raft.Actors.Client;
-using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using static Raft.Specs.Released.Errands;
 
