@@ -124,7 +124,7 @@ public sealed class FrozenServiceSpecs
         for (var shard = 1; shard <= FrozenPlacement.Shards; shard++)
         {
             for (var host = 0; host < ports.Length; host++)
-                await check(set.Client(host, shard), shard, host);
+                await check(await set.Client(host, shard), shard, host);
         }
     }
 }

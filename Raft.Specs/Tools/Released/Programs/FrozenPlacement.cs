@@ -27,10 +27,10 @@ internal static class FrozenPlacement
         await using var set = new PlacedHosts<TMachine>(data, [21883, 21884, 21885, 21886]);
         await set.Found();
         for (var shard = 1; shard <= Shards; shard++)
-            await set.Client(0, shard).Send(commandOf(shard));
+            await (await set.Client(0, shard)).Send(commandOf(shard));
         await set.GrowTo(Hosts);
         await set.Settled();
         for (var shard = 1; shard <= Shards; shard++)
-            await set.Client(0, shard).Send(commandOf(10 * shard));
+            await (await set.Client(0, shard)).Send(commandOf(10 * shard));
     }
 }

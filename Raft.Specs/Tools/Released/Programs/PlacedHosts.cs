@@ -52,9 +52,14 @@ internal sealed class PlacedHosts<TMachine>(string data, int[] ports) : IAsyncDi
         && placement["hosts"]!.AsArray().Count(host => (int)host!["replicas"]! == 3 * Shards / _apps.Count)
             == _apps.Count);
 
-    public IRaftClient<TMachine> Client(int host, int shard) =>
-        RaftGroups.Get(_apps[host].Services.GetRequiredService<ActorSystem>())
-            .Find($"{Name}-{shard}")!.Client.For<TMachine>(MaxWait);
+    /// <summary>Waits for the host's node, which starts again empty after its replica has moved away.</summary>
+    public async Task<IRaftClient<TMachine>> Client(int host, int shard)
+    {
+        var groups = RaftGroups.Get(_apps[host].Services.GetRequiredService<ActorSystem>());
+        RaftGroup? group = null;
+        await Until(() => Task.FromResult((group = groups.Find($"{Name}-{shard}")) is not null));
+        return group!.Client.For<TMachine>(MaxWait);
+    }
 
     public async ValueTask DisposeAsync()
     {
