@@ -67,7 +67,8 @@ public sealed class ChangedEffectSpecs
         only.BackgroundDelay = TimeSpan.FromSeconds(20);
         cluster.Restart(only, node => node.Start("till", () => new Till("", Run)));
 
-        cluster.Pass(10);
+        cluster.WaitForLeader();
+        cluster.Pass(3);
         Assert.Equal((FeatureLevel.OldestLibrary, true), (LibraryLevelOf(cluster), IsReported()));
         cluster.Pass(90);
         Assert.False(IsReported());
