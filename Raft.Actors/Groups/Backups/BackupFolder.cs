@@ -25,7 +25,7 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
         var end = _label + extension;
         DurableFile.MakeFolder(path, isPrivate: false);
         DurableFile.DeleteAbandoned(Path.Combine(path, Start + end));
-        return Path.Combine(path, now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + end);
+        return Path.Combine(path, StartOfName(now) + end);
     }
 
     /// <summary>Deletes the backups that a new one replaces, and then their log files. Any other file stays.</summary>
@@ -38,7 +38,8 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
         var all = Backups().ToList();
         var obsolete = BackupRotation.Obsolete(latest, all, keep, Every).ToList();
         obsolete.ForEach(backup => File.Delete(Path.Combine(path, backup.Name)));
-        foreach (var log in BackupRotation.ObsoleteLogs(latest, [.. all.Except(obsolete)], keep, Logs()))
+        var remaining = all.Except(obsolete).ToList();
+        foreach (var log in BackupRotation.ObsoleteLogs(latest, remaining, keep, Names().Logs, ReadLog))
             File.Delete(Path.Combine(path, log));
         return all.Count(other => !BackupRotation.HaveOneHistory(latest, other)
             && other.Name.EndsWith(_label + Extension, StringComparison.Ordinal));
@@ -63,29 +64,27 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     public DateTimeOffset? LastTime(DateTimeOffset now, Predicate<LedgerSnapshot> counts) =>
         Backups().Where(backup => counts(backup.Records[0])).Select(TimeOf).Where(time => time <= now).Max();
 
-    /// <summary>The path of the full backup with the latest name, or null.</summary>
-    public string? LastPath() => Directory.Exists(path)
-        ? Directory.EnumerateFiles(path, Start + _label + Extension).Max(StringComparer.Ordinal)
-        : null;
+    /// <summary>The names of its full backups and of its log files, each in their order. It lists it once.</summary>
+    public (List<string> Backups, List<string> Logs) Names()
+    {
+        var all = Directory.Exists(path) ? Directory.GetFiles(path, $"{Start}{_label}{Extension}*") : [];
+        return (Ending(Extension), Ending(LogFile.Extension));
 
-    /// <summary>The number of log files whose names are later than that of a backup, or of all.</summary>
-    public int CountLogsAfter(string? backup) => Directory.Exists(path)
-        ? Directory.EnumerateFiles(path, Start + _label + LogFile.Extension)
-            .Count(file => string.CompareOrdinal(file, backup) > 0)
-        : 0;
+        List<string> Ending(string extension) =>
+        [
+            .. all.Where(file => file.EndsWith(_label + extension, StringComparison.Ordinal))
+                .Select(Path.GetFileName).OfType<string>().Order(StringComparer.Ordinal),
+        ];
+    }
 
     /// <summary>How far the log backup in this folder has come.</summary>
-    public LogEnds EndsOfLog(int shards) => Directory.Exists(path)
-        ? LogEnds.From(
-            Logs().Select(log => log.File), Backups().OrderBy(backup => backup.Name, StringComparer.Ordinal), shards)
-        : new(shards);
+    public LogEnds EndsOfLog(List<string> logs, DateTimeOffset now, int shards) =>
+        LogEnds.From(logs, ReadLog, Directory.Exists(path) ? Backups() : [], StartOfName(now), shards);
 
-    /// <summary>The log files that can be read, one at a time and in the order of their names.</summary>
-    private IEnumerable<(string Name, LogFile File)> Logs() =>
-        from file in Directory.GetFiles(path, Start + _label + LogFile.Extension).Order(StringComparer.Ordinal)
-        let log = Read(file, stream => LogFile.Read(stream, Path.GetFileName(file)))
-        where log is not null
-        select (Path.GetFileName(file), log);
+    private static string StartOfName(DateTimeOffset time) =>
+        time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
+    private LogFile? ReadLog(string name) => Read(Path.Combine(path, name), stream => LogFile.Read(stream, name));
 
     // The backups of a group that version 0.4.0 has written lack its name.
     private IEnumerable<BackupFile> Backups() => Directory.EnumerateFiles(path, Start + _label + Extension)

@@ -60,9 +60,11 @@ internal static class BackupRotation
     /// <param name="newest">The backup that has just been verified and stored.</param>
     /// <param name="remaining">The backups that stay in its folder.</param>
     /// <param name="keep">How many backups of one history stay.</param>
-    /// <param name="logs">The log files in that folder.</param>
+    /// <param name="names">The names of the log files in that folder.</param>
+    /// <param name="read">Reads one of them, or returns null. On a file server each call takes its time.</param>
     public static IEnumerable<string> ObsoleteLogs(
-        BackupFile newest, List<BackupFile> remaining, int keep, IEnumerable<(string Name, LogFile File)> logs)
+        BackupFile newest, List<BackupFile> remaining, int keep, IEnumerable<string> names,
+        Func<string, LogFile?> read)
     {
         var kept = remaining.Where(backup => HaveOneHistory(newest, backup)).Append(newest)
             .DistinctBy(backup => backup.Name).ToList();
@@ -73,14 +75,18 @@ internal static class BackupRotation
             Index = kept.Select(backup => backup.Records[shard])
                 .Concat(earlier.Where(other => HaveOneHistory(record, other))).Min(one => one.Snapshot.Index),
         }).ToList();
-        return from log in logs
-               where log.File.Sections.All(section =>
+
+        // A file that is named between the backups that stay is needed, or else a later rotation finds it.
+        return from name in names
+               let isEarlier = string.CompareOrdinal(name, oldestName) < 0
+               where isEarlier || string.CompareOrdinal(name, newest.Name) > 0
+               let log = read(name)
+               where log is not null && log.Sections.All(section =>
                    oldest.ElementAtOrDefault(section.Shard) is var first && section.History == first.History
                    && section.Last <= first.Index)
                // A name has the time of a clock that may have been wrong, so it decides only if no entry does.
-               where log.File.Sections.Any(section => section.Last < oldest[section.Shard].Index)
-                   || string.CompareOrdinal(log.Name, oldestName) < 0
-               select log.Name;
+               where isEarlier || log.Sections.Any(section => section.Last < oldest[section.Shard].Index)
+               select name;
     }
 
     /// <summary>Sorts the backups of one history.</summary>

@@ -24,6 +24,9 @@ internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape?
 {
     private const int MostChanges = 16;
 
+    /// <summary>The table whose rows it changes. For a step of a message, that is no table's name.</summary>
+    public string Table => Path.Split('.', '(', '[')[0];
+
     /// <summary>
     /// For a migration: the orders of rows that stay the same, so that their page tokens do too. Each is the columns of
     /// an index with commas, or empty for the key.

@@ -82,12 +82,14 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
                 + Correction.Quote(string.Join(", ", Catalog.Tables.Select(one => one.Name))));
         var complete = Catalog.CompleteVersion;
         var steps = Catalog.Steps.Concat(binding.Release.Steps.Where(step => step.Kind == StepKind.Migrate))
-            .Where(step => step.Path.Split('.', '(', '[')[0] == table).ToList();
+            .Where(step => step.Table == table).ToList();
         if (steps.Find(step => step.Version > complete) is { } pending)
             throw new FormatException(
                 $"{table} takes no corrections until version {pending.Version} is activated and complete, because that "
-                + "changes its rows. To undo an earlier mistake, roll the release back first, because raft undo does "
-                + "not cross an activation");
+                + "changes its rows. " + (pending.Version > Catalog.Version
+                    ? "To undo an earlier mistake, roll the release back first, because raft undo does not cross the "
+                        + "activation"
+                    : "Wait until raft tables shows no more work, and write the line again from a new export"));
         if (version > complete)
             throw new FormatException($"it is for version {version} of the tables, and they have version {complete}");
         if (steps.Where(Catalog.Steps.Contains).MaxBy(step => step.Version) is not { } last || version >= last.Version)

@@ -13,12 +13,24 @@ namespace Raft.Actors.Machines;
 internal readonly struct IndexEntries(TableTransaction tables, BoundTable table, Row key)
 {
     /// <summary>The row that an entry refers to.</summary>
-    public static Row RowOf(Row entry, BoundTable table, RowTransaction rows, RowChanges? asOf = null)
+    public static Row RowOf(Row entry, BoundTable table, RowTransaction rows, RowChanges? asOf = null) =>
+        rows.Find(KeyOfRow(entry, table), asOf)
+        ?? throw rows.Damage($"an index of {table.Stored.Name} has an entry without a row");
+
+    /// <summary>The key of that row in <see cref="TableHead.Data"/>.</summary>
+    public static Row KeyOfRow(Row entry, BoundTable table)
     {
         var length = (int)new CompactReader(entry.Value).Number();
-        return rows.Find(Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. entry.Name.Span[^length..]]), asOf)
-            ?? throw rows.Damage($"an index of {table.Stored.Name} has an entry without a row");
+        return Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. entry.Name.Span[^length..]]);
     }
+
+    /// <summary>The beginnings of a row's entries that no other row may share.</summary>
+    public static IEnumerable<(TableIndex Index, byte[] Values)> UniqueValuesOf(BoundTable table, TableRow? row) =>
+        from one in row is null ? [] : table.Indexes
+        where one.Index.IsUnique
+        let values = ValuesOf(StoredJson.Parse(table.Complete(row!.Value)), one.Index, one.Columns)
+        where values is { Bytes: not null, HasNull: false }
+        select (one.Index, values.Bytes);
 
     /// <summary>
     /// Follows a change of the row in all indexes, also in those that are being built. A complete index has the entry

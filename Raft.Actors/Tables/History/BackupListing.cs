@@ -21,13 +21,12 @@ internal sealed class BackupListing
         _files = files;
         foreach (var name in names.Order(StringComparer.Ordinal))
         {
-            var isLog = name.EndsWith(LogFile.Extension, StringComparison.Ordinal);
-            if (!isLog && !name.EndsWith(StoredBackup.Extension, StringComparison.Ordinal))
-                continue;
             try
             {
                 using var file = files.Open(name);
-                if (isLog)
+                if (file.Length == 0)
+                    Empty.Add(name);
+                else if (IsLog(name))
                     _logs.Add(LogFile.Read(file, name));
                 else
                     _backups.Add(StoredBackup.AllIn(file, name));
@@ -50,8 +49,15 @@ internal sealed class BackupListing
             .Select(parts => NameOf(parts[0])).Concat(_logs.Select(log => log.Name)).OfType<string>().Distinct(),
     ];
 
+    /// <summary>The names without content, which an interrupted upload leaves. They never counted as stored.</summary>
+    public List<string> Empty { get; } = [];
+
     /// <summary>The files that cannot be read, each as a sentence.</summary>
     public IEnumerable<string> Damaged => _damaged.Select(one => $"{one.File} cannot be read: {one.Why}");
+
+    /// <summary>Whether a name is that of a backup or of a log file.</summary>
+    public static bool IsOurs(string name) =>
+        IsLog(name) || name.EndsWith(StoredBackup.Extension, StringComparison.Ordinal);
 
     /// <summary>The histories of a group, a set or one shard, in the order of their first backups' names.</summary>
     public List<GroupHistory> HistoriesOf(string name)
@@ -85,6 +91,8 @@ internal sealed class BackupListing
             }),
         ];
     }
+
+    private static bool IsLog(string name) => name.EndsWith(LogFile.Extension, StringComparison.Ordinal);
 
     private static string? GroupOf(LogFile log, LogSection section) =>
         log.Shards > 0 ? new ShardPlace(log.Name, section.Shard, log.Shards).Group : log.Name;

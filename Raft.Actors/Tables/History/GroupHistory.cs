@@ -11,6 +11,9 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
 {
     private const int MostShownRanges = 5;
 
+    /// <summary>No log backup is this many entries behind, and every recent Unix time is larger.</summary>
+    private const long UnixTimes = 1_000_000_000;
+
     /// <summary>Its name for operators. That of a single group is the one in its status.</summary>
     public string Id => IdOf(Ids);
 
@@ -25,8 +28,7 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
     public bool HasTables => Shards.Exists(one => one.HasTables) || Shards.Count == 0;
 
     /// <summary>The ranges of time that all shards prove.</summary>
-    public List<(long FromMs, long ToMs)> Times => Shards.Count == 0 ? [] : Shards
-        .Select(shard => shard.Spans.Where(span => span.FromMs > 0).Select(span => (span.FromMs, span.ToMs)).ToList())
+    public List<(long FromMs, long ToMs)> Times => Shards.Count == 0 ? [] : Shards.Select(shard => shard.Timeline.Times)
         .Aggregate((some, others) =>
         [
             .. from one in some
@@ -59,7 +61,8 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
         {
             if (Shards.Count == 0)
                 throw new InvalidDataException($"history {Id} has log files, but no full backup to begin at");
-            var indexes = moment.UtcMs is { } time ? At(time) : moment.Positions is { } given ? At(given) : Latest();
+            var indexes = moment.UtcMs is { } time ? At(time, !moment.IsBefore)
+                : moment.Positions is { } given ? At(given) : Latest();
             if (since?.Zip(indexes).Any(range => range.First > range.Second) == true)
                 throw new InvalidDataException("the range ends before it begins");
             foreach (var (shard, first, last) in Shards.Zip(since ?? indexes, indexes))
@@ -72,22 +75,29 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
         }
     }
 
-    private List<long> At(long utcMs)
+    private List<long> At(long utcMs, bool isAfter)
     {
-        var found = Shards.ConvertAll(shard => shard.IndexesAt(utcMs));
+        var found = Shards.ConvertAll(shard => shard.IndexesAt(utcMs, isAfter));
         return found.TrueForAll(one => one.First == one.Last)
             ? found.ConvertAll(one => one.First)
             : throw new InvalidDataException(
-                "that time is ambiguous, because the clocks were set back, or because the commands around it have no "
-                + $"time. Name a position instead: from {PositionsOf(found.Select(one => one.First))} to "
-                + PositionsOf(found.Select(one => one.Last)));
+                "that time is ambiguous, because the clocks have shown it twice or jumped over it, or because the "
+                + "commands around it have no time. Name a position instead: from "
+                + $"{PositionsOf(found.Select(one => one.First))} to {PositionsOf(found.Select(one => one.Last))}");
     }
 
     private List<long> At(IReadOnlyList<long> positions) => positions.Count == Shards.Count
-        ? [.. Shards.Zip(positions, (shard, position) => shard.IndexOf(position))]
+        ? [.. Shards.Zip(positions, IndexOf)]
         : throw new InvalidDataException(Shards.Count == 1
             ? $"{Name} needs one position"
             : $"{Name} needs a position for each of its {Shards.Count} shards, with commas between them");
+
+    private static long IndexOf(ShardHistory shard, long position) =>
+        shard.IndexOf(position) is var index && index >= 0 && index < shard.LastIndex + UnixTimes
+            ? index
+            : throw new InvalidDataException(
+                $"{position} is no position of {shard.Name}, whose log ends at {shard.PositionAt(shard.LastIndex)}. "
+                + "If it is a Unix time, write it as a date, such as 2027-01-31T14:05Z");
 
     private List<long> Latest()
     {

@@ -3,9 +3,9 @@ namespace Raft.Actors.Machines;
 /// <summary>Reads all files of a shard's history, and proves that each backup with its log gives the next one.</summary>
 internal static class HistoryCheck
 {
-    /// <summary>Returns the number of backups that an earlier one leads to.</summary>
+    /// <summary>Returns the files of the backups that an earlier one leads to.</summary>
     /// <exception cref="InvalidDataException">A file is damaged, or does not fit the others.</exception>
-    public static int Run(ShardHistory history, HistoryFiles files)
+    public static List<string> Run(ShardHistory history, HistoryFiles files)
     {
         files.Begin($"checking the log of {history.Name}", history.Sections.Sum(section => section.Bytes));
         _ = history.Sections.SelectMany(history.Entries).LongCount();
@@ -25,7 +25,7 @@ internal static class HistoryCheck
         }
 
         history.Chain(history.Spans[^1].Last, history.LastIndex);     // no file is missing before the latest
-        return history.Spans.Sum(span => span.Backups.Count - 1);
+        return [.. history.Spans.SelectMany(span => span.Backups.Skip(1)).Select(backup => backup.File)];
     }
 
     private static TableHead HeadOf(StoredBackup stored, HistoryFiles files)

@@ -31,6 +31,9 @@ internal sealed record LogSection(int Shard, long History, long After, long Last
     /// </summary>
     public long ProvenMs { get; init; }
 
+    /// <summary>These three times.</summary>
+    public long[] Times => [EarliestMs, LatestMs, ProvenMs];
+
     /// <summary>The hash of a node's rows after the last entry, or null.</summary>
     public ulong? StateHash { get; init; }
 
@@ -56,6 +59,8 @@ internal sealed record LogFile(string Name, int Shards, ImmutableArray<LogSectio
     private const string Manifest = "EA";
     private const int EndBytes = 8, MostListBytes = 16 << 20, MostRecordBytes = 256 << 20;
 
+    private static readonly long LastTimeMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     public static ReadOnlySpan<byte> FirstLine => "raft log 1\n"u8;
 
     /// <summary>Reads the list of a file, and none of its entries.</summary>
@@ -72,7 +77,9 @@ internal sealed record LogFile(string Name, int Shards, ImmutableArray<LogSectio
             throw new InvalidDataException("its end is missing or damaged");
         var from = new CompactReader(list);
         var read = new LogFile(from.Text(), (int)from.Number(), from.List((ref rest) => ReadSection(ref rest, name)));
-        return from.Complete ? read : throw new InvalidDataException("the list of its sections cannot be read");
+        return from.Complete && read.Sections.All(one => one.Times.All(time => time >= 0 && time <= LastTimeMs))
+            ? read
+            : throw new InvalidDataException("the list of its sections cannot be read");
     }
 
     /// <summary>Reads and checks the entries of a section, one record at a time.</summary>

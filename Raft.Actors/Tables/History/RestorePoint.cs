@@ -9,8 +9,12 @@ internal sealed record RestorePoint(long? UtcMs = null, IReadOnlyList<long>? Pos
 {
     public static readonly RestorePoint Latest = new();
 
+    /// <summary>Whether the commands with exactly that time are left out.</summary>
+    public bool IsBefore { get; private init; }
+
     /// <summary>The moment just before this one, for a range that includes it.</summary>
-    public RestorePoint Before() => new(UtcMs - 1, Positions?.Select(position => position - 1).ToList());
+    public RestorePoint Before() =>
+        this with { IsBefore = true, Positions = Positions?.Select(position => position - 1).ToList() };
 
     /// <summary>A time in the form that the commands print and accept, and that SQLite's functions read.</summary>
     public static string TextOf(long utcMs) => DateTimeOffset.FromUnixTimeMilliseconds(utcMs)

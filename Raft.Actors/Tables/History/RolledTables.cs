@@ -50,6 +50,8 @@ internal sealed class RolledTables : IDisposable
 
     public StoredTables Tables => _machine.Tables;
 
+    public RowView<TableHead> View => _machine.Rows.View;
+
     /// <summary>Applies the log up to an index.</summary>
     /// <param name="index">The index.</param>
     /// <param name="watch">Gets each result, or is null.</param>

@@ -4,12 +4,10 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>Entries without a gap that begin at a full backup, and the times that they prove.</summary>
+/// <summary>Entries without a gap that begin at a full backup.</summary>
 /// <param name="Backups">The full backups within them.</param>
 /// <param name="Last">The index of the last one.</param>
-/// <param name="FromMs">The first time, or 0 if they prove none.</param>
-/// <param name="ToMs">The last time.</param>
-internal sealed record LogSpan(List<StoredBackup> Backups, long Last, long FromMs, long ToMs);
+internal sealed record LogSpan(List<StoredBackup> Backups, long Last);
 
 /// <summary>
 /// The full backups and the log that a folder has of one history of one shard. Files may overlap, because committed
@@ -18,9 +16,6 @@ internal sealed record LogSpan(List<StoredBackup> Backups, long Last, long FromM
 /// </summary>
 internal sealed class ShardHistory
 {
-    /// <summary>Two leaders' clocks can differ by this much, although a majority has confirmed each.</summary>
-    private const long SkewMs = 2 * WallClock.ToleranceMs;
-
     private readonly HistoryFiles _files;
     private readonly List<StoredBackup> _backups;
     private readonly List<LogSection> _sections;
@@ -55,6 +50,8 @@ internal sealed class ShardHistory
 
     public List<LogSpan> Spans => field ??= FindSpans();
 
+    public Timeline Timeline => field ??= new(this);
+
     /// <summary>For each index at which sections end, one of them for each entry that they claim there.</summary>
     private ILookup<long, LogSection> Ends => field ??=
         _sections.Where(one => one.Check != 0).DistinctBy(one => (one.Last, one.Check)).ToLookup(one => one.Last);
@@ -65,19 +62,38 @@ internal sealed class ShardHistory
     public long IndexOf(long position) => position - PositionAt(0);
 
     /// <summary>
-    /// The first and the last entry after which a time may have come. They differ if the clocks were set back, or if
-    /// the results around it have no time.
+    /// The last entry at a time, twice. If the files do not prove one, the first and the last that it may be.
     /// </summary>
-    public (long First, long Last) IndexesAt(long utcMs)
+    /// <param name="utcMs">The time.</param>
+    /// <param name="isAfter">Whether the commands with exactly that time are included.</param>
+    public (long First, long Last) IndexesAt(long utcMs, bool isAfter)
     {
-        var low = LastNotAfter(utcMs) ?? throw new InvalidDataException($"the log of {Name} begins after that time");
-        var high = BeforeFirstAfter(utcMs, low) ?? throw new InvalidDataException(
-            $"the log of {Name} ends before that time. Its last files may be missing, or not written yet");
-        return low > high ? (high, low)
-            : Chain(low, high).SelectMany(Entries).Any(entry =>
-                entry.Index > low && entry.Index <= high && LogFile.TimeOf(entry) is not null) ? (low, high)
-            : (high, high);
+        var (claims, instant) = (Timeline.Around(utcMs), Timeline.InstantOf(utcMs, isAfter));
+        if (Timeline.Restorable(claims).Exists(range => range.FromMs <= utcMs && utcMs <= range.ToMs))
+        {
+            var index = claims.Find(claim => claim.From <= instant && instant <= claim.To).Index;
+            return (index, index);
+        }
+
+        if (claims.TrueForAll(claim => claim.From > Timeline.InstantOf(utcMs, isAfter: false)))
+            throw new InvalidDataException($"the log of {Name} begins after that time");
+        if (claims.TrueForAll(claim => claim.To < Timeline.InstantOf(utcMs, isAfter: true)))
+            throw new InvalidDataException(
+                $"the log of {Name} ends before that time. Its last files may be missing, or not written yet");
+        var own = claims.FindAll(claim => claim.From / 2 <= utcMs && utcMs <= claim.To / 2);
+        var near = own.DistinctBy(claim => claim.Index).Count() > 1 ? own : claims;
+        var (first, last) = (near.Min(claim => claim.Index), near.Max(claim => claim.Index));
+
+        // A missing or a damaged file is the better explanation.
+        _ = Chain(first, last).SelectMany(Entries).LongCount();
+        Chain(BackupUpTo(first).Index, first);
+        return first < last ? (first, last) : throw new InvalidDataException(
+            $"no file of {Name} has a reading of the clock near that time. The clock may have jumped over it, or the "
+            + $"log backup was interrupted. The times around it have position {PositionAt(first)}");
     }
+
+    public bool HasBackupWithin(long first, long last) =>
+        _backups.Exists(one => first <= one.Index && one.Index <= last);
 
     /// <summary>The latest time that the files prove to be before the entry after an index, or 0.</summary>
     public long ProvenAt(long index) => _sections.Where(one => one.Last == index).Select(one => one.ProvenMs)
@@ -128,50 +144,14 @@ internal sealed class ShardHistory
         return chain;
     }
 
-    /// <summary>The last entry that is known to be from a time or earlier.</summary>
-    private long? LastNotAfter(long utcMs)
-    {
-        var low = _sections.Where(one => one.ProvenMs > 0 && one.ProvenMs <= utcMs).Max(one => (long?)one.After);
-        foreach (var section in Enumerable.Reverse(_sections)
-            .Where(one => one.EarliestMs > 0 && one.EarliestMs <= utcMs && !(one.Last <= low)))
-        {
-            var last = Entries(section).Last(one => LogFile.TimeOf(one) is > 0 and var time && time <= utcMs);
-            low = Math.Max(low ?? 0, last.Index);
-        }
-
-        return low;
-    }
-
-    /// <summary>The first entry after which a later time is known to have come.</summary>
-    private long? BeforeFirstAfter(long utcMs, long low)
-    {
-        // A command can have an earlier time than a proof that lacks it, because it was not acknowledged yet.
-        var high = _sections.Where(one => one.ProvenMs >= utcMs)
-            .Min(one => (long?)(one.ProvenMs > utcMs + SkewMs ? one.Last : Math.Max(one.Last, low)));
-        foreach (var section in _sections.Where(one => one.LatestMs > utcMs && !(one.After >= high)))
-        {
-            var first = Entries(section).First(one => LogFile.TimeOf(one) > utcMs);
-            high = Math.Min(high ?? long.MaxValue, first.Index - 1);
-        }
-
-        return high;
-    }
-
     private List<LogSpan> FindSpans()
     {
         List<LogSpan> spans = [];
         foreach (var backup in _backups.Where(one => spans.Count == 0 || one.Index > spans[^1].Last))
         {
             var last = Reach(backup.Index, long.MaxValue) is [.., var final] ? final.Last : backup.Index;
-            var within = _sections.FindAll(one => one.Last >= backup.Index && one.Last <= last);
-
-            // A section that begins before the backup may have all its times from before it too.
-            var from = within.Where(one => one.After >= backup.Index)
-                .SelectMany(one => new[] { one.ProvenMs, one.EarliestMs })
-                .Where(time => time > 0).DefaultIfEmpty().Min();
-            var to = within.Select(one => Math.Max(one.ProvenMs, one.LatestMs - 1)).DefaultIfEmpty().Max();
             var backups = _backups.FindAll(one => one.Index >= backup.Index && one.Index <= last);
-            spans.Add(new(backups, last, from <= to ? from : 0, to));
+            spans.Add(new(backups, last));
         }
 
         return spans;

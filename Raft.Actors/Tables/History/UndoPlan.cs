@@ -49,14 +49,17 @@ internal sealed record UndoStep(
 /// <summary>
 /// Decides which of the chosen commands of one shard can be taken back. It goes through them backwards, and takes each
 /// back as a whole, unless a later write that stays has touched one of its rows. Comparing values would not do: a later
-/// command may have stored the same value on purpose.
+/// command may have stored the same value on purpose. A command stays too if a later version has changed one of its
+/// tables, or if a unique index would refuse its former rows.
 /// </summary>
 /// <param name="scratch">A folder for what does not fit into memory, or null.</param>
 internal sealed class UndoPlan(string? scratch) : IDisposable
 {
     // Meta has the chosen commands by their number. Data has each of their rows, with the last write that stays.
     private readonly ScratchRows<TableHead> _notes = new(scratch is null ? null : Path.Combine(scratch, "undo"));
-    private (long Position, string What) _border;
+
+    // By the id of a table: the last result at which a version has changed the meaning of its rows.
+    private readonly Dictionary<long, (long Position, string What)> _borders = [];
 
     /// <summary>The number of chosen commands.</summary>
     public long Count { get; private set; }
@@ -64,11 +67,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <summary>Takes the next result of the log, from the first chosen one up to its end.</summary>
     public void Add(LoggedCommand command, bool isChosen)
     {
-        var (before, after) = (command.Before.Catalog, command.After.Catalog);
-        if (after.Version != before.Version)
-            _border = (command.Position, $"version {after.Version} was activated");
-        else if (after.CompleteVersion != before.CompleteVersion)
-            _border = (command.Position, $"the steps of version {after.CompleteVersion} ended");
+        NoteBorders(command.Before.Catalog, command.After.Catalog, command.Position);
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
         {
@@ -89,15 +88,16 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     }
 
     /// <summary>The chosen commands, the latest first. Enumerate them once, after the end of the log.</summary>
-    /// <param name="tables">The tables at that end.</param>
-    public IEnumerable<UndoStep> Steps(StoredTables tables)
+    /// <param name="end">The tables at that end.</param>
+    public IEnumerable<UndoStep> Steps(RolledTables end)
     {
+        var uniques = new UndoneUniques(end, _notes);
         for (var number = Count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
-            var obstacle = step.Position < _border.Position && !step.Rows.IsEmpty
-                ? $"{_border.What} after it, at position {_border.Position}"
-                : step.Rows.Select(row => LaterWrite(row, step.Position, tables)).OfType<string>().FirstOrDefault();
+            var obstacle = step.Rows.Select(row => LaterVersion(row, step.Position))
+                .Concat(step.Rows.Select(row => LaterWrite(row, step.Position, end.Tables)))
+                .OfType<string>().FirstOrDefault() ?? uniques.TakeBack(step);
             if (obstacle is not null)
                 Keep(step, step.Rows, step.Missed);
             _notes.Spill();
@@ -109,6 +109,24 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
 
     /// <summary>A copy, because the name shares its bytes with the log.</summary>
     private static Row KeyOf(ReadOnlyMemory<byte> name) => Row.Key(TableHead.Data, name.ToArray());
+
+    private void NoteBorders(TableCatalog before, TableCatalog after, long position)
+    {
+        if ((before.Version, before.CompleteVersion) == (after.Version, after.CompleteVersion))
+            return;
+        foreach (var step in after.Steps)
+        {
+            var hasEnded = step.Version > before.CompleteVersion && step.Version <= after.CompleteVersion;
+            if ((step.Version > before.Version || hasEnded)
+                && before.Tables.FirstOrDefault(table => table.Name == step.Table) is { } changed)
+                _borders[changed.Id] = (position, $"version {step.Version} has changed {changed.Name}");
+        }
+    }
+
+    private string? LaterVersion(LoggedRow row, long position) =>
+        _borders.GetValueOrDefault(new CompactReader(row.Name).Number()) is var border && border.Position > position
+            ? $"{border.What} after it, at position {border.Position}"
+            : null;
 
     /// <summary>Notes a write that stays, for those of its rows that a chosen command has written.</summary>
     private void Keep(UndoStep write, IEnumerable<LoggedRow> rows, IEnumerable<ReadOnlyMemory<byte>> missed)

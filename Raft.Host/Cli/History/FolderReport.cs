@@ -8,14 +8,17 @@ namespace Raft.Host.Cli;
 /// <summary><c>raft verify FOLDER</c>: lists what each history can restore, and checks all its files.</summary>
 internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool asJson)
 {
+    /// <summary>More rotations in a row mean that checking one shard takes longer than its backups stay.</summary>
+    private const int MostRotations = 10;
+
     // After the restore of one shard, two histories of a set share all the others.
-    private readonly Dictionary<long, (int Proved, string? Problem)> _checked = [];
+    private readonly Dictionary<long, (List<string> Proved, string? Problem)> _checked = [];
 
     private TextWriter Output => asJson ? TextWriter.Null : line.InvocationConfiguration.Output;
 
     public int Run(string? group)
     {
-        var all = folder.HistoriesOf(group);
+        var all = CheckAll(group);
         var histories = all.ConvertAll(Describe);
         var damaged = folder.Listing.Damaged.ToList();
         var isValid = damaged.Count == 0 && histories.TrueForAll(one => one["problems"]!.AsArray().Count == 0);
@@ -38,6 +41,33 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
     private static string PositionsOf(ShardHistory shard) => string.Join(" and ", shard.Spans.Select(span =>
         $"{shard.PositionAt(span.Backups[0].Index)} to {shard.PositionAt(span.Last)}"));
 
+    /// <summary>
+    /// The check begins with the oldest backup, which the schedule may delete meanwhile. It then goes on with the files
+    /// that remain. The result has those that exist at the end.
+    /// </summary>
+    private List<GroupHistory> CheckAll(string? group)
+    {
+        for (var rotations = 0; ; rotations++)
+        {
+            var all = folder.HistoriesOf(group);
+            try
+            {
+                foreach (var (id, shard) in all.SelectMany(history => history.Ids.Zip(history.Shards)))
+                {
+                    if (!_checked.ContainsKey(id))
+                        (_checked[id], rotations) = (Check(shard), 0);
+                }
+
+                if (rotations == MostRotations || !folder.FollowRotation())
+                    return all;
+            }
+            catch (IOException) when (rotations < MostRotations && folder.FollowRotation())
+            {
+                // The next round has the new list.
+            }
+        }
+    }
+
     private JsonObject Describe(GroupHistory history)
     {
         Output.WriteLine($"{history.Name}, history {history.Id}, can restore {history.TimesInWords}");
@@ -46,11 +76,11 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
             : [];
         foreach (var (id, shard) in history.Ids.Zip(history.Shards))
         {
-            if (!_checked.TryGetValue(id, out var result))
-                result = _checked[id] = Check(shard);
+            var result = _checked[id];
+            var backups = shard.Spans.SelectMany(span => span.Backups).Select(one => one.File).ToList();
             Output.WriteLine(
-                $"  {shard.Name}: positions {PositionsOf(shard)}; {shard.Spans.Sum(span => span.Backups.Count)} full "
-                + $"backups, of which {result.Proved} follow from the one before and its log");
+                $"  {shard.Name}: positions {PositionsOf(shard)}; {backups.Count} full backups, of which "
+                + $"{backups.Count(result.Proved.Contains)} follow from the one before and its log");
             foreach (var (before, after) in shard.Spans.Zip(shard.Spans.Skip(1)))
                 Output.WriteLine(
                     $"  {shard.Name}: a gap from position {shard.PositionAt(before.Last + 1)} up to "
@@ -76,7 +106,7 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
         };
     }
 
-    private (int Proved, string? Problem) Check(ShardHistory shard)
+    private (List<string> Proved, string? Problem) Check(ShardHistory shard)
     {
         try
         {
@@ -84,7 +114,7 @@ internal sealed class FolderReport(ParseResult line, HistoryFolder folder, bool 
         }
         catch (InvalidDataException wrong)
         {
-            return (0, wrong.Message);
+            return ([], wrong.Message);
         }
     }
 }

@@ -19,22 +19,28 @@ internal sealed class HistoryFolder
     private const int MostShownDamage = 10;
 
     private readonly ParseResult _line;
+    private readonly string _path;
     private readonly StepProgress _progress;
     private readonly CancellationToken _cancel;
+    private string[] _listed = [];
 
     private HistoryFolder(ParseResult line, string path, string scratch, CancellationToken cancel)
     {
-        (_line, _progress, _cancel) = (line, new(text => Verb.WriteError(line, text)), cancel);
-        _progress.Begin("listing the files", long.MaxValue);
+        (_line, _path, _progress, _cancel) = (line, path, new(text => Verb.WriteError(line, text)), cancel);
         Files = new(name => Watched(BackupOptions.Open(Path.Combine(path, name))), scratch, _progress.Begin);
-        Listing = new(Directory.GetFiles(path).Select(Path.GetFileName).OfType<string>(), Files);
+        Listing = List();
         foreach (var damage in Listing.Damaged.Take(MostShownDamage))
             Verb.WriteError(line, damage);
+        foreach (var empty in Listing.Empty.Take(MostShownDamage))
+            Verb.WriteError(line, $"{empty} is empty, as after an interrupted upload, and is passed over");
     }
 
     public HistoryFiles Files { get; }
 
-    public BackupListing Listing { get; }
+    public BackupListing Listing { get; private set; }
+
+    /// <summary>A backup or a log file that was listed and is gone, or null.</summary>
+    private string? Deleted => Array.Find(_listed, name => !File.Exists(Path.Combine(_path, name)));
 
     /// <summary>Does some work on a folder. Returns <paramref name="ifStopped"/> if the operator ends it.</summary>
     /// <exception cref="UsageException">Its files do not allow it, or cannot be read.</exception>
@@ -46,14 +52,21 @@ internal sealed class HistoryFolder
         using var stop = new StopSignals();
         using var link = cancel.Register(stop.Stop);
         var scratch = Path.Combine(Path.GetTempPath(), $"raft-history-{Guid.NewGuid():n}");
+        HistoryFolder? folder = null;
         try
         {
             DurableFile.MakeFolder(scratch);
-            return await work(new(line, path, scratch, stop.Token));
+            return await work(folder = new(line, path, scratch, stop.Token));
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
             return ifStopped;
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException && folder?.Deleted is { } gone)
+        {
+            throw new UsageException(
+                $"{path}: {failure.Message.TrimEnd('.')}. The rotation of the backups has deleted {gone} while this "
+                + "command ran. To keep the oldest times, work on a copy of the folder, or raise raft.backup.keep");
         }
         catch (InvalidDataException refused)
         {
@@ -70,6 +83,15 @@ internal sealed class HistoryFolder
         {
             DurableFile.DeleteFolder(scratch);
         }
+    }
+
+    /// <summary>Lists the folder again if the rotation has deleted files since, and returns whether it has.</summary>
+    public bool FollowRotation()
+    {
+        if (Deleted is null)
+            return false;
+        Listing = List();
+        return true;
     }
 
     /// <summary>The histories of a group, of a set or of one shard; without a name, those of all.</summary>
@@ -140,6 +162,13 @@ internal sealed class HistoryFolder
         ? $"this is the state of {RestorePoint.TextOf(times[0])}"
         : $"the shards are from different times, between {RestorePoint.TextOf(times.Min())} for "
             + $"{history.Shards[times.IndexOf(times.Min())].Name} and {RestorePoint.TextOf(times.Max())}";
+
+    private BackupListing List()
+    {
+        _progress.Begin("listing the files", long.MaxValue);
+        _listed = [.. Directory.GetFiles(_path).Select(Path.GetFileName).OfType<string>().Where(BackupListing.IsOurs)];
+        return new(_listed, Files);
+    }
 
     private Backup Roll(ShardHistory shard, long since, long last, RestorePoint point, Action<int, LoggedCommand>? add)
     {

@@ -17,12 +17,14 @@ internal static partial class PointText
         "yyyy-MM-dd HH:mm", "yyyy-MM-dd HH:mm:ss.FFFFFFF", "yyyyMMdd HHmm", "yyyyMMdd HHmmss",
         "yyyyMMdd HHmmssfff",                   // the names of backups
         "ddd, d MMM yyyy HH:mm:ss",             // HTTP and mail
+        "dd/MMM/yyyy:HH:mm:ss",                 // the logs of web servers
     ];
 
     /// <exception cref="FormatException">It is none. The message says what to write.</exception>
     public static RestorePoint Read(string text)
     {
-        text = text.Trim().Trim('[', ']').Replace('\u2212', '-');       // browsers print a real minus sign
+        text = text.Trim().Replace('\u2212', '-');      // browsers print a real minus sign
+        text = text is ['[', .. var inner, ']'] ? inner : text;
         if (text.Equals("latest", StringComparison.OrdinalIgnoreCase))
             return RestorePoint.Latest;
         if (text.Length <= MostCharacters && Positions().IsMatch(text))
@@ -43,7 +45,7 @@ internal static partial class PointText
 
     /// <summary>Only Akka.NET's log has the month first, and always with a Z. Other such dates are ambiguous.</summary>
     private static DateTime? ClockOf(string text, bool isOfAkka) => DateTime.TryParseExact(
-        Nanoseconds().Replace(Separator().Replace(text, " "), ""),
+        Nanoseconds().Replace(Separator().Replace(Comma().Replace(text, "."), " "), ""),
         isOfAkka ? [.. Formats, "MM/dd/yyyy HH:mm:ss.fff"] : Formats, CultureInfo.InvariantCulture,
         DateTimeStyles.AllowInnerWhite, out var clock) ? clock : null;
 
@@ -61,13 +63,17 @@ internal static partial class PointText
     private static partial Regex Positions();
 
     [GeneratedRegex(
-        @"^(?<clock>.*?[0-9][T ][0-9][0-9:.]{3,})\s*((?<zone>Z|UTC|GMT)"
-        + @"|(?<zone>(UTC|GMT)?(?<sign>[+-])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-5][0-9]))?)|[A-Z]{3,4})?$",
+        @"^(?<clock>.*?[0-9][T :][0-9][0-9:.,]{3,})\s*((?<zone>Z|UTC|GMT)"
+        + @"|(?<zone>(UTC|GMT)?(?<sign>[+-])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-5][0-9]))?)( [A-Z]{3,5})?|[A-Z]{3,4})?"
+        + @"(\[[A-Z][A-Z0-9/_+-]*\])?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Time();
 
     [GeneratedRegex("(?<=[0-9])[Tt](?=[0-9])")]
     private static partial Regex Separator();
+
+    [GeneratedRegex("(?<=:[0-9]{2}),(?=[0-9])")]
+    private static partial Regex Comma();
 
     [GeneratedRegex(@"(?<=\.[0-9]{7})[0-9]+")]
     private static partial Regex Nanoseconds();

@@ -113,7 +113,7 @@ internal sealed class UndoVerb : Verb
                     && command.Rows.Count > 0 && Matches(command) ? 1 : 0;
             });
             var (lines, place) = (new UndoLines(shard, tables.Tables), shard.Shard is null ? "" : $"{shard.Name}: ");
-            foreach (var step in plan.Steps(tables.Tables))
+            foreach (var step in plan.Steps(tables))
             {
                 folder.ThrowIfStopped();
                 if (step.Obstacle is { } why)

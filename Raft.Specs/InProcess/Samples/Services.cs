@@ -15,7 +15,7 @@ public interface IInvoices
 
 public interface IBucket
 {
-    Task<Stream> OpenWrite(string name, CancellationToken cancel);
+    Task UploadAsync(string name, Stream content, CancellationToken cancel);
 }
 
 public sealed class Billing(IInvoices invoices) : IRaftLeaderService
@@ -32,11 +32,7 @@ public sealed class Billing(IInvoices invoices) : IRaftLeaderService
 
 public sealed class BucketBackups(IBucket bucket) : IRaftBackupTarget
 {
-    public async Task Save(string name, Stream backup, CancellationToken cancel)
-    {
-        await using var upload = await bucket.OpenWrite(name, cancel);
-        await backup.CopyToAsync(upload, cancel);
-    }
+    public Task Save(string name, Stream backup, CancellationToken cancel) => bucket.UploadAsync(name, backup, cancel);
 }
 
 public static class Registrations

@@ -68,14 +68,12 @@ internal sealed class LogBackup(
         var (written, failure) = await destination.Try(
             async cancel =>
             {
-                var (files, ends) = await destination.InBackground(() => (
-                    destination.IsFolder ? Basis.In(destination.Folder) : default,
-                    own is { } last && (!destination.IsFolder || last.Files.IsIn(destination.Folder)) ? last.Ends
-                    : destination.IsFolder ? destination.Folder.EndsOfLog(_shards)
-                    : LogEnds.From(heard, _shards))).ConfigureAwait(false);
+                var (files, ends) = await destination.InBackground(() => destination.IsFolder
+                    ? EndsInFolder(own, time)
+                    : (default, own?.Ends ?? LogEnds.From(heard, _shards))).ConfigureAwait(false);
                 var (file, path, lack) = await new LogWriter(group, destination, _calls)
                     .Write(ends == own?.Ends ? stored! : CursorsOf(ends), leader, time, cancel).ConfigureAwait(false);
-                return new Written(lack) { Stored = (ends, file, files.With(path)) };
+                return new Written(lack) { Stored = (ends, file, files.With(Path.GetFileName(path))) };
             },
             stop, _patience).ConfigureAwait(false);
         self.Tell(written ?? new Written(failure), ActorRefs.NoSender);
@@ -100,6 +98,14 @@ internal sealed class LogBackup(
         _hasFailed = written.Failure is not null;
     }
 
+    private (Basis Files, LogEnds Ends) EndsInFolder((LogEnds Ends, Basis Files)? own, DateTimeOffset now)
+    {
+        var (backups, logs) = destination.Folder.Names();
+        return (Basis.In(backups, logs), own is var (ends, files) && files.IsIn(backups, logs)
+            ? ends
+            : destination.Folder.EndsOfLog(logs, now, _shards));
+    }
+
     private void Note(LogEnds ends, LogFile file, Basis files)
     {
         var gaps = ends.Stored(file);
@@ -111,7 +117,7 @@ internal sealed class LogBackup(
         log.Warning(
             "The log backup of {0} has a gap before {1}, because no member has those entries any more. The times "
             + "within it cannot be restored. A full backup protects the later ones",
-            NamesOf(gaps.Select(gap => gap.Shard)), Path.GetFileName(files.LastLog));
+            NamesOf(gaps.Select(gap => gap.Shard)), files.LastLog);
     }
 
     private LogCursor[] CursorsOf(LogEnds ends) => [.. Enumerable.Range(0, _shards).Select(shard => ends[shard])];
@@ -129,16 +135,16 @@ internal sealed class LogBackup(
     /// <summary>The last full backup in a folder, the number of log files after it, and the last of those.</summary>
     internal readonly record struct Basis(string? Backup, int Logs, string? LastLog = null)
     {
-        public static Basis In(BackupFolder folder)
-        {
-            var backup = folder.LastPath();
-            return new(backup, folder.CountLogsAfter(backup));
-        }
+        public static Basis In(List<string> backups, List<string> logs) =>
+            new(backups.LastOrDefault(), CountAfter(backups.LastOrDefault(), logs));
 
         public Basis With(string log) => new(Backup, Logs + (string.CompareOrdinal(log, Backup) > 0 ? 1 : 0), log);
 
         /// <summary>Whether none has gone, as when somebody makes room on a full volume.</summary>
-        public bool IsIn(BackupFolder folder) =>
-            File.Exists(LastLog) && (Backup is null || File.Exists(Backup)) && folder.CountLogsAfter(Backup) >= Logs;
+        public bool IsIn(List<string> backups, List<string> logs) =>
+            logs.Contains(LastLog!) && (Backup is null || backups.Contains(Backup)) && CountAfter(Backup, logs) >= Logs;
+
+        private static int CountAfter(string? backup, List<string> logs) =>
+            logs.Count(log => string.CompareOrdinal(log, backup) > 0);
     }
 }

@@ -10,6 +10,9 @@ namespace Raft.Actors.Backups;
 /// <param name="shards">The number of shards, or 1 for a single group.</param>
 internal sealed class LogEnds(int shards)
 {
+    /// <summary>A new writer must open its files within the time for one try, also on a slow file server.</summary>
+    private const int MostReadFiles = 1000;
+
     private readonly Run[] _runs = new Run[shards];
     private readonly LogCursor[] _backups = new LogCursor[shards];
 
@@ -33,17 +36,43 @@ internal sealed class LogEnds(int shards)
         return ends;
     }
 
-    /// <summary>Continues from the files of a folder, each kind in the order of their names.</summary>
-    public static LogEnds From(IEnumerable<LogFile> logs, IEnumerable<BackupFile> backups, int shards)
+    /// <summary>
+    /// Continues from the files of a folder. It reads the log files backwards, until they reach the last full backup.
+    /// If that is too far back, the log is not known to begin at it, and so gets a new one.
+    /// </summary>
+    /// <param name="logs">The names of the log files, in their order.</param>
+    /// <param name="read">Reads one of them, or returns null.</param>
+    /// <param name="backups">The full backups.</param>
+    /// <param name="present">The name that a file would get now. A later one is from a clock that was ahead.</param>
+    /// <param name="shards">The number of shards, or 1.</param>
+    public static LogEnds From(
+        IEnumerable<string> logs, Func<string, LogFile?> read, IEnumerable<BackupFile> backups, string present,
+        int shards)
     {
-        var ends = new LogEnds(shards);
-        foreach (var log in logs.Where(log => Math.Max(1, log.Shards) == shards))
+        var (ends, newest) = (new LogEnds(shards), new List<LogFile>());
+        var all = backups.Where(one => one.Records.Count == shards)
+            .OrderBy(one => string.CompareOrdinal(one.Name, present) < 0)
+            .ThenBy(one => one.Name, StringComparer.Ordinal).ToList();
+        var cursors = all.LastOrDefault()?.Records.Select(StoredBackup.CursorOf).ToList() ?? [];
+        var unreached = Enumerable.Range(0, shards).ToHashSet();
+        foreach (var name in logs.Reverse().Take(MostReadFiles).TakeWhile(_ => unreached.Count > 0))
+        {
+            if (read(name) is not { } log || Math.Max(1, log.Shards) != shards)
+                continue;
+            newest.Add(log);
+            if (string.CompareOrdinal(name, all.LastOrDefault()?.Name) < 0 && string.CompareOrdinal(name, present) < 0)
+                unreached.ExceptWith(log.Sections.Where(Reaches).Select(section => section.Shard));
+        }
+
+        foreach (var log in Enumerable.Reverse(newest))
             ends.Stored(log);
-        foreach (var backup in backups)
-            ends.BackedUp([.. backup.Records.Select(StoredBackup.CursorOf)]);
+        ends.BackedUp(cursors);
         foreach (ref var run in ends._runs.AsSpan())
             run = run with { End = run.End with { IsUnconfirmed = true } };
         return ends;
+
+        bool Reaches(LogSection section) => cursors.ElementAtOrDefault(section.Shard) is var backup
+            && (section.History != backup.History || section.After <= backup.Index);
     }
 
     /// <summary>Takes note of a file that is durable. Returns the sections that follow a gap.</summary>

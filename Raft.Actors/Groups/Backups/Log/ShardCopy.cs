@@ -51,8 +51,7 @@ internal sealed class ShardCopy(
         if (page?.Applied is null)
         {
             page = null;
-            _refusals.Add($"{member}: " + (answer is NoAnswer none ? none.Reason
-                : answer is null ? "it does not respond" : "it is older than RaftAkka 0.8.0"));
+            _refusals.Add($"{member}: " + ((answer as NoAnswer)?.Reason ?? "it does not respond"));
         }
 
         if (Section is null && page is not null && Contradicts(page))

@@ -99,7 +99,9 @@ public sealed class BackupRotationSpecs
                 new LogSection(shard, StoredBackup.CursorOf(record).History, 20, 25)),
         ]);
 
-        Assert.Equal(isGone, BackupRotation.ObsoleteLogs(after, [before, after], keep, [("2", between)]).Any());
+        var obsolete = BackupRotation.ObsoleteLogs(after, [before, after], keep, ["0"], _ => between);
+
+        Assert.Equal(isGone, obsolete.Any());
     }
 
     private static LedgerSnapshot Record(long history, long index) => new(

@@ -11,14 +11,17 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
 {
     private const int Tries = 6;
 
+    /// <summary>So many results can have their time before a step of the clocks, and be applied after it.</summary>
+    private const long InFlight = 30;
+
     private readonly List<(long History, long UtcMs, long Acknowledged)> _moments = [];
-    private readonly List<(long FromMs, long ToMs)> _repeated = [];
+    private readonly List<(long BeforeMs, long AfterMs, long Position)> _steps = [];
     private bool _hasWrongTime;
 
     /// <summary>Notes what is acknowledged at the present time.</summary>
     public void Moment(long history, long utcMs) => _moments.Add((history, utcMs, applied.Last.Position));
 
-    public void ClocksSet(long fromMs, long toMs) => _repeated.Add((Math.Min(fromMs, toMs), Math.Max(fromMs, toMs)));
+    public void ClocksSet(long fromMs, long toMs) => _steps.Add((fromMs, toMs, applied.Last.Position));
 
     /// <summary>The only voter is its own majority, so it confirms its clock even if that is a year ahead.</summary>
     public void Told(long toldMs, long trueMs) => _hasWrongTime |= toldMs > trueMs + 1_000_000;
@@ -84,10 +87,14 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
 
             foreach (var moment in _moments.Where(one => one.History == id).OrderBy(_ => random.Next()).Take(4 * Tries))
                 CheckTime(history, moment.UtcMs, moment.Acknowledged);
-            foreach (var listed in history.Times.SelectMany(range => new[] { range.FromMs, range.ToMs }))
-                CheckTime(history, listed, acknowledged: 0);
+            foreach (var (from, to) in history.Times)
+            {
+                foreach (var edge in (long[])[from - 1, from, random.NextInt64(from, to + 1), to, to + 1])
+                    CheckTime(history, edge, acknowledged: 0);
+            }
+
             var isWhole = Leads(backups.Max(), shard.LastIndex);
-            if (Refusable(() => (int?)HistoryCheck.Run(shard, folder.Files), out var why) is null == isWhole)
+            if (Refusable(() => HistoryCheck.Run(shard, folder.Files), out var why) is null == isWhole)
                 throw new CheckFailed($"the verification is wrong: {why}");
             if (isWhole)
                 CheckUndo(id, shard, random.NextInt64(shard.Spans[^1].Backups[0].Index, shard.LastIndex + 1));
@@ -110,29 +117,41 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
     {
         var (id, shard) = (history.Ids[0], history.Shards[0]);
         var results = applied.UpTo(id, long.MaxValue).Past.TakeWhile(one => shard.IndexOf(one.Position) > 0).ToList();
-        if (Refusable(() => history.IndexesAt(new(utcMs)), out var refusal) is not [var index])
+        var isListed = history.Times.Exists(range => range.FromMs <= utcMs && utcMs <= range.ToMs);
+        var (at, text) = (new RestorePoint(utcMs), RestorePoint.TextOf(utcMs));
+        var since = Refusable(() => history.IndexesAt(at.Before()), out _);
+        var found = Refusable(() => history.IndexesAt(at), out var refusal);
+        if ((since is not null, found is not null) != (isListed, isListed))
+            throw new CheckFailed($"{text} is {(isListed ? $"listed, and refused: {refusal}" : "not listed")}");
+        if (found is not [var index])
         {
             var isAmbiguous = refusal.Contains("ambiguous", StringComparison.Ordinal);
             seen?.Add(isAmbiguous ? "an ambiguous time" : "a refused time");
-            var isSteady = _repeated.Count == 0 && !_hasWrongTime;
-            if (isSteady && (isAmbiguous ? results.TrueForAll(one => one.UtcMs > 0)
-                : history.Times.Exists(range => range.FromMs <= utcMs && utcMs <= range.ToMs)))
-                throw new CheckFailed($"{RestorePoint.TextOf(utcMs)} is refused: {refusal}");
+            if (isAmbiguous && _steps.Count == 0 && !_hasWrongTime && results.TrueForAll(one => one.UtcMs > 0))
+                throw new CheckFailed($"{text} is refused: {refusal}");
             return;
         }
 
         seen?.Add("a restored time");
         var position = shard.PositionAt(index);
-        var isUnique = !_hasWrongTime && !_repeated.Exists(range => range.FromMs <= utcMs && utcMs <= range.ToMs);
-        if (isUnique && position < acknowledged)
-            throw new CheckFailed($"{RestorePoint.TextOf(utcMs)} gives {position}, and lacks {acknowledged}");
 
-        // Only the results in the files can show that a time has come twice.
+        // How often the clocks have shown that time, if they go on for ever.
+        var crossings = _steps.FindAll(step => step.BeforeMs <= utcMs != step.AfterMs <= utcMs);
+        var passes = 1 + crossings.Sum(step => step.BeforeMs > step.AfterMs ? 1 : -1);
+        if (crossings.Count > 0 && passes == 1)
+            seen?.Add("a time that a wrong clock has jumped over and back");
+        if (passes == 1 && !_hasWrongTime && position < acknowledged)
+            throw new CheckFailed($"{text} gives {position}, and lacks {acknowledged}");
+
+        // The results around the position agree with the time, as far as the clocks have run steadily.
+        var (first, last) = (
+            _steps.Select(step => step.Position).Where(one => one <= position).DefaultIfEmpty(-InFlight).Max(),
+            _steps.Select(step => step.Position).Where(one => one >= position).DefaultIfEmpty(long.MaxValue).Min());
         if (results.Find(one => one.UtcMs > 0 && one.UtcMs <= utcMs != one.Position <= position
+            && !_hasWrongTime && one.Position > first + InFlight && one.Position < last
             && shard.Sections.Any(section => section.After < shard.IndexOf(one.Position)
                 && shard.IndexOf(one.Position) <= section.Last)) is { } wrong)
-            throw new CheckFailed(
-                $"{RestorePoint.TextOf(utcMs)} gives {position}, but {wrong.Position} is from {wrong.UtcMs}");
+            throw new CheckFailed($"{text} gives {position}, but {wrong.Position} is from {wrong.UtcMs}");
     }
 
     /// <summary>The plain model: the rows are as if the commands that are taken back had never run.</summary>
@@ -145,8 +164,7 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
         {
             var isChosen = IsChosen(result.Position) && result.Written.Count > 0;
             chosen += isChosen ? 1 : 0;
-            if (isChosen && !stays.Overlaps(result.Written) && (result.Catalog.Version, result.Catalog.CompleteVersion)
-                == (last.Catalog.Version, last.Catalog.CompleteVersion))
+            if (isChosen && !stays.Overlaps(result.Written) && !last.Catalog.Steps.Any(step => Changes(step, result)))
             {
                 undone.Add(result);
                 rows = rows.RemoveRange(result.Written)
@@ -167,6 +185,11 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
             throw new CheckFailed($"undo after {since} gives other rows than the model");
 
         bool IsChosen(long position) => (position + salt) % 7 > 0;
+
+        bool Changes(TableStep step, AppliedResult result) =>
+            (step.Version > result.Catalog.Version
+                || (step.Version > result.Catalog.CompleteVersion && step.Version <= last.Catalog.CompleteVersion))
+            && result.Written.Exists(name => result.TableOf(name)!.Name == step.Table);
     }
 
     private static Dictionary<string, string> Corrected(Dictionary<string, string> rows, IEnumerable<Correction> lines)

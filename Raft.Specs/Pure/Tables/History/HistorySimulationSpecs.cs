@@ -22,6 +22,7 @@ public sealed class HistorySimulationSpecs
         [
             "a restored position", "a refused position", "a restored time", "a refused time", "an ambiguous time",
             "a gap", "a deleted log file", "an undone command", "a later write", "a later version",
+            "a time that a wrong clock has jumped over and back",
         ];
         Assert.Empty(SpecRun.MutantSize(["a restored position"], always).Except(seen));
     }

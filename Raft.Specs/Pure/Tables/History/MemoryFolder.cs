@@ -19,7 +19,7 @@ internal sealed class MemoryFolder
     public List<GroupHistory> Histories => new BackupListing(Bytes.Keys, Files).HistoriesOf(Group);
 
     public List<(string Name, LogFile File)> Logs =>
-        [.. Named(LogFile.Extension).Select(name => (name, LogFile.Read(Files.Open(name), name)))];
+        [.. Named(LogFile.Extension).Select(name => (name, ReadLog(name)))];
 
     public List<BackupFile> Backups =>
     [
@@ -45,12 +45,20 @@ internal sealed class MemoryFolder
         return name;
     }
 
+    /// <summary>The number of times that a writer or a rotation has read a log file.</summary>
+    public int LogReads { get; set; }
+
+    /// <summary>Where a new writer continues, as <see cref="BackupFolder.EndsOfLog"/> finds it.</summary>
+    public LogEnds EndsAt(long utcMs) =>
+        LogEnds.From(Named(LogFile.Extension), ReadLog, Backups, $"raft-{utcMs + 1:D15}", shards: 1);
+
     /// <summary>Deletes what a new backup replaces, as <see cref="BackupFolder.Trim"/> does.</summary>
     public void Trim(string newest, int keep)
     {
         var latest = Backups.Find(one => one.Name == newest)!;
         BackupRotation.Obsolete(latest, Backups, keep).ToList().ForEach(one => Bytes.Remove(one.Name));
-        BackupRotation.ObsoleteLogs(latest, Backups, keep, Logs).ToList().ForEach(name => Bytes.Remove(name));
+        BackupRotation.ObsoleteLogs(latest, Backups, keep, Named(LogFile.Extension), ReadLog).ToList()
+            .ForEach(name => Bytes.Remove(name));
     }
 
     /// <summary>Rolls a history forward, as the commands do.</summary>
@@ -71,7 +79,13 @@ internal sealed class MemoryFolder
         tables.RollTo(since);
         tables.RollTo(shard.LastIndex, command => plan.Add(command, isChosen(command)));
         var lines = new UndoLines(shard, tables.Tables);
-        return [.. plan.Steps(tables.Tables).Select(step => (step, step.Obstacle is null ? lines.Of(step) : []))];
+        return [.. plan.Steps(tables).Select(step => (step, step.Obstacle is null ? lines.Of(step) : []))];
+    }
+
+    private LogFile ReadLog(string name)
+    {
+        LogReads++;
+        return LogFile.Read(Files.Open(name), name);
     }
 
     private IEnumerable<string> Named(string extension) =>

@@ -17,7 +17,7 @@ public sealed class PutBackSpecs : HistoryBench
             DoAt(Index, () => items.Set(1, 1));
         Copy(6);
         Copy(7);
-        _stored = LogEnds.From(Folder.Logs.Select(log => log.File), Folder.Backups, shards: 1)[0];
+        _stored = Folder.EndsAt(1_000_000)[0];
     }
 
     [Theory]

@@ -83,6 +83,32 @@ public sealed class RollForwardSpecs : HistoryBench
     }
 
     [Fact]
+    public void The_empty_files_of_interrupted_uploads_hide_nothing()
+    {
+        Write(111);
+        Copy(120);
+        Folder.Add(130_000, LogFile.Extension, []);
+        Folder.Add(130_000, StoredBackup.Extension, []);
+
+        Assert.Equal([Index], Stored.IndexesAt(RestorePoint.Latest));
+        Assert.Empty(Stored.Damaged);
+    }
+
+    [Fact]
+    public void A_Unix_time_is_not_taken_for_a_position_that_is_still_to_come() =>
+        Assert.Contains("write it as a date", Refusal(() => Stored.IndexesAt(new(Positions: [1_801_404_300]))));
+
+    [Fact]
+    public void A_file_that_lists_a_time_beyond_the_calendar_is_damaged()
+    {
+        using var file = new MemoryStream();
+        file.Write(LogFile.FirstLine);
+        new LogFile(MemoryFolder.Group, 0, [new(0, 1, 0, 0) { ProvenMs = long.MaxValue / 4 }]).WriteList(file);
+
+        Assert.Contains("cannot be read", Refusal(() => LogFile.Read(file, "late")));
+    }
+
+    [Fact]
     public void Any_changed_bit_and_any_lost_end_of_a_log_file_is_refused()
     {
         Write(111, 112);
@@ -93,32 +119,12 @@ public sealed class RollForwardSpecs : HistoryBench
         {
             var flipped = sound.ToArray();
             flipped[at] ^= (byte)(1 << random.Next(8));
-            foreach (var bytes in (byte[][])[flipped, sound[..at]])
+            foreach (var bytes in (byte[][])[flipped, sound[..Math.Max(1, at)]])
             {
                 Folder.Bytes[name] = bytes;
                 Assert.Contains(name, Refusal(() => Folder.RollTo(Stored, RestorePoint.Latest)));
             }
         }
-    }
-
-    [Fact]
-    public void A_time_that_has_come_twice_needs_a_position()
-    {
-        Write(111, 150, 112, 160);
-        Copy(170);
-
-        Assert.Contains($"from {_start + 1} to {_start + 3}", Refusal(() => IndexAt(120)));
-        Assert.Equal(_start + 3, IndexAt(155));
-    }
-
-    [Fact]
-    public void That_holds_too_if_only_a_file_shows_the_first_time()
-    {
-        Copy(150);
-        Write(112);
-        Copy(113);
-
-        Assert.Contains("ambiguous", Refusal(() => IndexAt(120)));
     }
 
     [Fact]
@@ -177,7 +183,7 @@ public sealed class RollForwardSpecs : HistoryBench
         Write(111);
         BackUp(112);
         Copy(120);
-        Assert.Equal(1, HistoryCheck.Run(Stored.Shards[0], Folder.Files));
+        Assert.Single(HistoryCheck.Run(Stored.Shards[0], Folder.Files));
 
         Write(121);
         Copy(130);

@@ -23,6 +23,7 @@ internal sealed class SimulatedLogBackup
     private readonly HistoryOracle _oracle;
     private SimulatedCluster _cluster = null!;
     private LogEnds _ends = new(1);
+    private TimeSpan _wrongBy;
     private bool _isCalm, _isTakingBackup;
 
     public SimulatedLogBackup(int seed, ISet<string>? seen)
@@ -51,7 +52,7 @@ internal sealed class SimulatedLogBackup
     {
         cluster.ClockStep = _cluster is null ? default : _cluster.UtcNow - cluster.UtcNow + TimeSpan.FromMinutes(1);
         (_cluster, _isCalm, _isTakingBackup) = (cluster, false, false);
-        _ends = EndsOfFolder();
+        _ends = _folder.EndsAt(UtcMs);
         Later(100, Copy);
         Later(50, Watch);
     }
@@ -83,18 +84,20 @@ internal sealed class SimulatedLogBackup
     /// <summary>The cluster ends, and another is restored with the results up to a position.</summary>
     public void Restoring(long position) => _applied.Restore(_folder.Histories.Select(one => one.Ids[0]), position);
 
-    private LogEnds EndsOfFolder() => LogEnds.From(_folder.Logs.Select(log => log.File), _folder.Backups, 1);
-
     private void Later(int mostMs, Action next) =>
         _cluster.After(TimeSpan.FromMilliseconds(_random.Next(1, mostMs)), next);
 
     private void Watch()
     {
-        if (_seed % 4 == 1 && !_isCalm && _random.Next(60) == 0)
+        if (_seed % 2 == 1 && !_isCalm && _random.Next(_wrongBy == default ? 40 : 8) == 0)
         {
-            var before = UtcMs;
-            _cluster.ClockStep += TimeSpan.FromSeconds(_random.Next(-20, 20));
-            _oracle.ClocksSet(before, UtcMs);
+            // The clocks drift for good, or they are far ahead or behind for a while.
+            var step = _wrongBy != default ? -_wrongBy
+                : _random.Next(2) == 0 ? TimeSpan.FromSeconds(_random.Next(-20, 20))
+                : TimeSpan.FromMinutes(_random.Next(1, 2000) * ((2 * _random.Next(2)) - 1));
+            _wrongBy = step.Duration() >= TimeSpan.FromMinutes(1) ? _wrongBy + step : default;
+            _cluster.ClockStep += step;
+            _oracle.ClocksSet(UtcMs - (long)step.TotalMilliseconds, UtcMs);
         }
 
         if (_cluster.Leader?.Replica.History.Name is { } history and not 0)
@@ -106,7 +109,7 @@ internal sealed class SimulatedLogBackup
     private void Copy()
     {
         if (!_isCalm && _random.Next(10) == 0)
-            _ends = EndsOfFolder();             // another member writes
+            _ends = _folder.EndsAt(UtcMs);             // another member writes
         if (_cluster.Leader is not { } leader)
         {
             Later(300, Copy);

@@ -104,8 +104,75 @@ public sealed class UndoSpecs : HistoryBench
 
         Assert.Equal(6, changes);
         Assert.Equal(["""2: {"Size":60} -> {"Size":20}"""], Changes(steps));
-        Assert.All(steps[1..], one => Assert.Contains("of version 2 ended after it", one.Step.Obstacle));
+        Assert.All(steps[1..], one => Assert.Contains("version 2 has changed items after it", one.Step.Obstacle));
         Assert.Equal(2, steps[0].Lines[0].Version);
+    }
+
+    [Fact]
+    public void An_activation_keeps_only_the_commands_on_the_tables_that_it_has_changed()
+    {
+        RaftTable<int, int> other = null!;
+        var items = Deploy<First>((release, _) => other = release.Has<int, int>("other"));
+        BackUp(0);
+        DoAt(Wrong, () => items.Set(1, new(1)));
+        DoAt(Wrong, () => other.Set(7, 70));
+        Deploy<Wide>((release, table) =>
+        {
+            release.Has<int, int>("other");
+            release.Migrates(table, (First old) => new Wide(old.Size * 10), back => new First(back.Size / 10));
+        });
+        BatchUtcMs = 9000;
+        Activate();
+        FinishChores();
+
+        var steps = Undo();
+
+        Assert.Equal(["7: 70 -> "], Changes(steps));
+        Assert.Contains("version 2 has changed items", steps[1].Step.Obstacle);
+    }
+
+    [Fact]
+    public void A_command_stays_as_a_whole_if_another_row_has_taken_one_of_its_unique_values()
+    {
+        var users = Start<User>();
+        DoAt(1, () => Array.ForEach([1, 2, 3], key => users.Set(key, new($"mail {key}"))));
+        DoAt(Wrong, () => users.Remove(3));
+        DoAt(Wrong, () => Array.ForEach([1, 2], key => users.Remove(key)));
+        DoAt(9, () => users.Set(4, new("mail 2")));
+
+        var steps = Undo();
+
+        Assert.Matches("^items 2 would get the values that 4 has now in the unique index", steps[0].Step.Obstacle);
+        Assert.Equal(["""3:  -> {"Mail":"mail 3"}"""], Changes(steps));
+    }
+
+    [Fact]
+    public void A_unique_value_that_a_later_line_frees_or_the_same_line_swaps_is_no_collision()
+    {
+        var users = Start<User>();
+        DoAt(1, () => Array.ForEach([1, 2], key => users.Set(key, new($"mail {key}"))));
+        DoAt(Wrong, () =>
+        {
+            users.Remove(2);
+            users.Set(1, new("mail 2"));
+            users.Set(2, new("mail 1"));
+        });
+        DoAt(Wrong, () => users.Remove(1));
+        DoAt(Wrong, () => users.Set(4, new("mail 2")));
+
+        Assert.Equal([null, null, null], Undo().Select(one => one.Step.Obstacle));
+    }
+
+    [Fact]
+    public void A_unique_value_that_a_later_line_takes_is_a_collision()
+    {
+        var users = Start<User>();
+        DoAt(1, () => users.Set(1, new("mail")));
+        DoAt(Wrong, () => users.Remove(1));
+        DoAt(6, () => users.Set(2, new("mail")));
+        DoAt(Wrong, () => users.Remove(2));
+
+        Assert.Equal([false, true], Undo().Select(one => one.Step.Obstacle is not null));
     }
 
     [Fact]
@@ -216,6 +283,8 @@ public sealed class UndoSpecs : HistoryBench
 
     [RaftType("pay")]
     private sealed record Pay([RaftOnce] int Id) : IRaftCommand<int>;
+
+    private sealed record User([RaftIndex(Unique = true)] string Mail);
 
     private sealed record First(int Size);
 

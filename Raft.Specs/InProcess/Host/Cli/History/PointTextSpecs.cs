@@ -19,6 +19,10 @@ public sealed class PointTextSpecs
     [InlineData("2027-01-31T14:05:00.000000000Z")]          // kubectl logs
     [InlineData("[01/31/2027 14:05:00.000Z]")]              // Akka.NET's log
     [InlineData("20270131T140500000Z")]                     // the name of a file
+    [InlineData("2027-01-31T15:05:00,000000000+01:00")]     // date -Ins
+    [InlineData("2027-01-31 15:05:00.000 +0100 CET")]       // Go
+    [InlineData("2027-01-31T15:05+01:00[Europe/Paris]")]    // Java
+    [InlineData("[31/Jan/2027:15:05:00 +0100]")]            // Apache and nginx
     [InlineData("Sun, 31 Jan 2027 14:05:00 GMT")]
     [InlineData("Sun Jan 31 14:05:00 UTC 2027")]
     public void The_usual_spellings_mean_the_same_time(string text) => Assert.Equal(
