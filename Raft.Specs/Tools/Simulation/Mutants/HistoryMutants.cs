@@ -27,7 +27,7 @@ internal static class HistoryMutants
     [
         new("a snapshot loses the history", nameof(Ledger), "History = snapshot.History;", ""),
         new("a command follows a history that is not committed", nameof(LogAppender),
-            "replica.History.IsFounding", "false"),
+            "replica.History.IsFounding ||", "false ||"),
         new("keeps the first entry of another history", nameof(HistoryIdentity), "claim.Id != Id", "claim.Id == 0"),
         new("a majority creates a second identity of its history", nameof(HistoryIdentity),
             "isSilent ? null", "_followers.Count == 0 ? null"),

@@ -62,7 +62,7 @@ internal static class LifeMutants
         new("slip: an unfinished restore counts as an empty folder", nameof(EmptyNodeCheck),
             "Kind: StoredKind.UnfinishedRestore, Sibling: null", "Kind: StoredKind.Unreadable, Sibling: null"),
         new("slip: only the restored node jumps", nameof(HistoryIdentity),
-            "var jump = members.Base.Jump;", "var jump = Ledger.Bootstrap!.FirstPosition > 0 ? members.Base.Jump : 0;"),
+            "Ledger.Configuration.Base.Jump)", "Ledger.Bootstrap!.FirstPosition > 0 ? Ledger.Configuration.Base.Jump : 0)"),
         new("slip: a second restore beside running nodes is silent", nameof(PeerGate),
             "Replica.History.IsRestored &&", "claim.Id == 0 &&"),
     ];

@@ -93,8 +93,8 @@ internal static partial class MutantList
             "Settings.CheckQuorum && silence > Settings.ElectionTimeoutMax",
             "Settings.CheckQuorum && silence < TimeSpan.Zero", "hashicorp/raft, pull request 683"),
         new("begins its office without an entry of its own", nameof(Leader),
-            "leader._appender.Append(replica.History.FirstEntries("
-            + "leader._clock.NewEntry(EntryKind.NoOp, turn.Now)), turn);",
+            "leader._appender.Append([replica.History.FirstEntry("
+            + "leader._clock.NewEntry(EntryKind.NoOp, turn.Now))], turn);",
             ""),
         new("begins its office without knowing its followers", nameof(Replication),
             "        AddMembers(Log.LastIndex + 1, firstRound: 0);\n",

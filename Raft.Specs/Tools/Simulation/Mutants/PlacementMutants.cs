@@ -72,7 +72,7 @@ internal static class PlacementMutants
         new("an emptied node votes", nameof(ShardLocation), "is AppendEntries or InstallSnapshot", "is not null"),
         new("an empty node follows an earlier leader", nameof(ShardLocation), ">= entry.Term", ">= 0"),
         new("a successor is activated before all hosts have it", nameof(FeatureLevels),
-            "missing.Machine > 0 ? HostsBehind", "missing.Machine < 0 ? HostsBehind"),
+            "aboveFloor != default &&", "aboveFloor == default &&"),
         new("a replica is erased before its move is stored", nameof(PlacementHost),
             "IsMember(settings.Node) == false", "IsMember(settings.Node) != true"),
         new("a replica is erased while a replay is pending", nameof(PlacementHost),
