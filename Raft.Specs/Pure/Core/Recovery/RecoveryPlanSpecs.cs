@@ -24,7 +24,7 @@ public sealed class RecoveryPlanSpecs
 
     [Theory]
     [InlineData(1, 1, "differs from the majority at index 1")]
-    [InlineData(5, 0, "the journal has lost its last entries.* check that the disk is mounted")]
+    [InlineData(5, 0, "the journal has lost its last entries.* may have been acknowledged")]
     public void A_suspect_replica_is_recovered_only_by_its_own_name(long lastIndex, long divergedAt, string risk)
     {
         var mark = new HighWaterMark(Disk, 0, 1, 7, null, 7, lastIndex) { DivergedAt = divergedAt };
