@@ -9,7 +9,9 @@ namespace Raft.Specs.Rules.Docs;
 public sealed partial class ManualSpecs
 {
     private static readonly string[] AboutVersions =
-        ["CHANGELOG.md", "Raft.Actors/docs/older-data.md", "Raft.Actors/docs/upgrade.md", "Raft.Specs/Released/README.md"];
+    [
+        "CHANGELOG.md", "Raft.Actors/docs/older-data.md", "Raft.Actors/docs/upgrade.md", "Raft.Specs/Released/README.md",
+    ];
 
     [Fact]
     public void Past_versions_appear_only_in_the_changelog_and_on_the_pages_about_upgrades()
