@@ -10,7 +10,8 @@ public sealed partial class ManualSpecs
 {
     private static readonly string[] AboutVersions =
     [
-        "CHANGELOG.md", "Raft.Actors/docs/older-data.md", "Raft.Actors/docs/upgrade.md", "Raft.Specs/Released/README.md",
+        "CHANGELOG.md", "Raft.Actors/docs/older-data.md", "Raft.Actors/docs/upgrade.md",
+        "Raft.Specs/Released/README.md",
     ];
 
     [Fact]
