@@ -119,6 +119,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _outlet.End();
         _telemetry.End();
         _driver.Memory.Account.Leave();
+        _driver.DiskRoom.Account.Leave();
         _driver.Applier.Disk.Dispose();
         Interlocked.Exchange(ref _lock, null)?.Dispose();
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Security;
@@ -25,6 +26,7 @@ internal sealed class ImageFolder(
 
     // The nodes of one plug-in share its disk.
     private static readonly ConditionalWeakTable<IActorRef, DiskSpace> Disks = [];
+    private static readonly ConditionalWeakTable<IActorRef, SharedDisk> Users = [];
 
     private readonly IActorRef _store = store;
     private readonly string _owner = owner;
@@ -33,6 +35,8 @@ internal sealed class ImageFolder(
     private long? _copiedVerdict;
 
     public override long? FreeBytes => Disks.GetOrAdd(_store, static (_, file) => new(file), _place).Bytes();
+
+    public override SharedDisk Disk => Users.GetOrAdd(_store, _ => new());
 
     public override long FirstNumber => ImageNumbering.FirstFile;
 

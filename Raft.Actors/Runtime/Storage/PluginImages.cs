@@ -24,6 +24,8 @@ internal class PluginImages(ActorSystem system, IActorRef store, string owner, T
 
     public virtual long? FreeBytes => null;
 
+    public virtual SharedDisk? Disk => null;
+
     public virtual long? MeasureFreeBytes() => null;
 
     public virtual long FirstNumber => 1;

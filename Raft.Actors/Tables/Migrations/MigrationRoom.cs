@@ -6,7 +6,8 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Whether a node has room for the background work of its tables. A copy pauses like a build when it has not, but some
-/// tables wait for its end. So each member judges beforehand whether the whole copy would fit.
+/// tables wait for its end. So each member judges beforehand whether the whole copy would fit, together with those of
+/// the other shards on its disk.
 /// </summary>
 internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageStore images)
 {
@@ -16,13 +17,16 @@ internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageS
 
     /// <summary>What this node tells its leader.</summary>
     public Shortage Shortage => !node.HasState ? 0
-        : (Lacks(0) ? Shortage.Disk : 0) | (PendingBytes is > 0 and var bytes && Lacks(bytes) ? Shortage.Copy : 0);
+        : (Lacks(0) ? Shortage.Disk : 0)
+            | (PendingBytes + Disk.Others.Copies is > 0 and var bytes && Lacks(bytes) ? Shortage.Copy : 0);
 
     /// <summary>Why builds and copies must leave the remaining room to the commands, or null.</summary>
     public string? WhyPaused =>
         node.Applier.StateBytes >= MaxStateBytes ? "the state is near raft.max-state-size"
         : MemberShortOf(Shortage.Disk) is { } member ? $"the disk of {member} is almost full"
         : null;
+
+    private SharedDisk.Account Disk => node.DiskRoom.Account;
 
     private long MaxStateBytes => node.Settings.MaxStateBytes / 16 * 15;
 
@@ -38,20 +42,25 @@ internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageS
         }
     }
 
+    /// <summary>Tells the other nodes on the disk how much this one will copy.</summary>
+    public void Measure() => Disk.Own = Disk.Own with { Copies = node.HasState ? PendingBytes : 0 };
+
     /// <inheritdoc cref="MigrationCheck.BytesOfCopies"/>
     public long BytesOfCopies(int version) => tables.BytesOfCopies(version);
 
     /// <summary>Why a version must not be activated, or null.</summary>
     public string? RefusalOfActivation(int version)
     {
-        if (BytesOfCopies(version) is not (> 0 and var bytes))
+        // A shard without rows is activated with the others, so it must not go first if they have no room.
+        if (BytesOfCopies(version) is var bytes && bytes == 0 && tables.Binding.Schema == tables.Schema)
             return null;
-        var lacking = node.Applier.StateBytes + bytes >= MaxStateBytes ? "raft.max-state-size has"
+        var lacking = bytes > 0 && node.Applier.StateBytes + bytes >= MaxStateBytes ? "raft.max-state-size has"
             : MemberShortOf(Shortage.Copy) is { } member ? $"the disk of {member} has"
             : null;
         return lacking is null ? null : FormattableString.Invariant(
-            $"the migration needs room for a copy of about {(bytes >> 20) + 1} MiB beside the present tables, and ")
-            + $"{lacking} less than that to spare. Nothing has changed: make room, and activate it again";
+            $"the migration needs room for a copy of about {((bytes + Disk.Others.Copies) >> 20) + 1} MiB beside the ")
+            + $"present tables, and {lacking} less than that to spare. Nothing has changed: make room, and activate "
+            + "it again";
     }
 
     /// <summary>Why this node has no room for the scratch copy of a dry run, or null.</summary>
@@ -66,5 +75,6 @@ internal sealed class MigrationRoom(INodeState node, TableEngine tables, IImageS
         Shortage.HasFlag(kind) ? node.Settings.Node : node.Memory.MemberShortOf(kind);
 
     private bool Lacks(long moreBytes) => images.FreeBytes
-        < DiskPlan.FreeForWork(node.Applier.StateBytes, node.Applier.UncommittedBytes) + DiskPlan.ForRows(moreBytes);
+        < DiskPlan.FreeForWork(node.DiskRoom.StateBytes, node.Applier.UncommittedBytes + Disk.Others.Changes)
+            + DiskPlan.ForRows(moreBytes);
 }

@@ -101,6 +101,7 @@ internal sealed class TableWatch(
     {
         Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
         _audit.TurnEnded();
+        _room.Measure();
         if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
             WarnIfRestored();
         if (Handover.TurnEnded() is { } transfer)

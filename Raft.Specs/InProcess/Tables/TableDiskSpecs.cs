@@ -43,6 +43,26 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
+    public void The_warning_and_early_snapshots_go_by_all_shards_on_the_disk()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        var (group, images) = (_ward.Leader.Group(), _ward.Leader.ImagesOf(_ward.Group));
+        var shards = Enumerable.Range(0, 47).Select(_ => images.Disk.Join()).ToList();
+        images.FreeBytes = 100 << 20;
+        users.Send(new Put(1, new('a', 100_000)));
+        _ward.Pass(5);
+        Assert.Empty(group.Problems());
+        Assert.Equal(0, Cluster.Wait(group.Client.Status(Ward.Limit)).SnapshotIndex);
+
+        shards.ForEach(shard => shard.Own = new(State: 1 << 20, Changes: 500 << 10, 0, 0));
+        users.Send(new Put(2, "bob"));
+        _ward.Pass(5);
+
+        Assert.Equal(ProblemCode.DiskLow, group.Problems().Single().Code);
+        Assert.NotEqual(0, Cluster.Wait(group.Client.Status(Ward.Limit)).SnapshotIndex);
+    }
+
+    [Fact]
     public void The_reserve_for_writes_does_not_hold_back_the_image_that_a_majority_needs()
     {
         var users = new UserTables(_ward, hocon: "raft.snapshot { retain-entries = 0, archive-share = 0 }");

@@ -26,6 +26,8 @@ internal class MemoryImages : IImageStore
 
     public long? FreeBytes { get; set; }
 
+    public SharedDisk Disk { get; } = new();
+
     public long FirstNumber => 1;
 
     public int SmallBytes { get; set; } = 256 << 10;

@@ -139,6 +139,7 @@ internal sealed class SimulatedNode(NodeId id, int ordinal, SimulatedCluster clu
             Disk.LosePower();                   // of the whole machine
         _alarm++;
         _driver!.Applier.Disk.Dispose();
+        _driver.DiskRoom.Account.Leave();
         (_driver, _writing, IsPaused, _suspendedAt) = (null, null, false, null);
         _whilePaused.Clear();
         _repairs = new Repairs();

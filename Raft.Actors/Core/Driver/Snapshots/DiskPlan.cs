@@ -3,7 +3,7 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// The disk space of a node with tables, by the size of their state. The checklist, the problem <c>disk-low</c> and
 /// placement share it. Other kinds of group have been released without these rules, so only the last reserve,
-/// <see cref="FreeForGrowth"/>, applies to them.
+/// <see cref="FreeForGrowth"/>, applies to them. The sizes are those of all nodes on a <see cref="SharedDisk"/>.
 /// </summary>
 internal static class DiskPlan
 {
@@ -49,12 +49,14 @@ internal static class DiskPlan
 
     /// <summary>Whether the changes in memory must be saved now, because more of them would take that space.</summary>
     public static bool ChangesFillDisk(long? freeBytes, long stateBytes, long changedBytes) =>
-        changedBytes > LeastChanges && freeBytes < FreeForGrowth(stateBytes) + ForChanges(changedBytes);
+        freeBytes < FreeForGrowth(stateBytes) + ForChanges(changedBytes);
+
+    /// <summary>Whether the changes of one of the nodes on a disk are worth a snapshot that only makes room.</summary>
+    public static bool AreWorthSaving(long ownChangedBytes, int nodes) => ownChangedBytes > LeastChanges / nodes;
 
     /// <summary>Whether only the changes in memory hold up that work, so that a snapshot may let it go on.</summary>
     public static bool WorkAwaitsSnapshot(long? freeBytes, long stateBytes, long changedBytes) =>
-        changedBytes > LeastChanges && freeBytes < FreeForWork(stateBytes, changedBytes)
-        && freeBytes >= FreeForWork(stateBytes, LeastChanges);
+        freeBytes < FreeForWork(stateBytes, changedBytes) && freeBytes >= FreeForWork(stateBytes, LeastChanges);
 
     /// <summary>Ends the writing of a whole image before it, or the log that its view keeps, fills the disk.</summary>
     /// <exception cref="IOException">There is no room for the rest.</exception>

@@ -13,10 +13,16 @@ internal sealed class DiskRoom(INodeState node, IImageStore images)
 {
     private const string Full = "the disks are almost full: ";
 
+    /// <summary>This node's part of its disk.</summary>
+    public SharedDisk.Account Account { get; } = (images.Disk ?? new()).Join();
+
+    /// <summary>The states of all nodes on this disk.</summary>
+    public long StateBytes => node.Applier.StateBytes + Account.Others.State;
+
     /// <summary>What this node tells its leader. A state machine that reports no size is never short of room.</summary>
     public Shortage Shortage =>
         images.FreeBytes is < DiskPlan.MostForGrowth and var free && node.HasState
-        && free < DiskPlan.FreeForGrowth(node.Applier.StateBytes)
+        && node.Applier.StateBytes > 0 && free < DiskPlan.FreeForGrowth(StateBytes)
             ? Shortage.DiskFull
             : 0;
 

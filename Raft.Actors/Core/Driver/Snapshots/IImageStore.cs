@@ -21,6 +21,9 @@ internal interface IImageStore
     /// <summary>The same, as of now.</summary>
     long? MeasureFreeBytes() => FreeBytes;
 
+    /// <summary>The nodes that share this space, or null if there are no others.</summary>
+    SharedDisk? Disk => null;
+
     /// <summary>The folder for the state of a state machine, or null if this store has no folders.</summary>
     string? StateFolder => null;
 

@@ -19,7 +19,8 @@ internal sealed class SnapshotHealth(
 
     /// <summary>See <see cref="DiskPlan.WorkAwaitsSnapshot"/>.</summary>
     public bool WorkAwaitsSnapshot => node.HasState && node.Abilities.WritesResults
-        && DiskPlan.WorkAwaitsSnapshot(images.FreeBytes, node.Applier.StateBytes, node.Applier.UncommittedBytes)
+        && node.Applier.UncommittedBytes is var changed && DiskPlan.AreWorthSaving(changed, Disk.Nodes)
+        && DiskPlan.WorkAwaitsSnapshot(images.FreeBytes, node.DiskRoom.StateBytes, changed + Disk.Others.Changes)
         && pace.Allows(node.Applier.AppliedIndex, kept.Latest);
 
     /// <summary>
@@ -27,11 +28,19 @@ internal sealed class SnapshotHealth(
     /// waits for a snapshot that fails. Updates of a few rows make few changes, but they fill the journal.
     /// </summary>
     public long ChangesAheadOfTheDisk =>
-        node.HasState && node.Applier.UncommittedBytes is > 0 and var rows && (Failure ?? changes.Failure) is null
-        && Math.Max(rows, pace.UnsavedBytes / 2) is var changed
-        && DiskPlan.ChangesFillDisk(images.FreeBytes, node.Applier.StateBytes, changed)
+        ChangedBytes is var changed && DiskPlan.AreWorthSaving(changed, Disk.Nodes)
+        && (Failure ?? changes.Failure) is null
+        && DiskPlan.ChangesFillDisk(images.FreeBytes, node.DiskRoom.StateBytes, changed + Disk.Others.Changes)
             ? changed
             : 0;
+
+    private SharedDisk.Account Disk => node.DiskRoom.Account;
+
+    private long ChangedBytes =>
+        node.HasState && node.Applier.UncommittedBytes is > 0 and var rows ? Math.Max(rows, pace.UnsavedBytes / 2) : 0;
+
+    private long WholeImageBytes =>
+        kept.OlderImageBytes + (whole.Latest?.Snapshot.SizeBytes ?? (whole.Kept is null ? 0 : node.Applier.StateBytes));
 
     /// <summary>
     /// An estimate of the room for the next image. Changes are written twice: into the image, and into the state's
@@ -49,8 +58,14 @@ internal sealed class SnapshotHealth(
     }
 
     /// <summary>The free space that the <see cref="DiskPlan"/> asks for, less what whole images have taken.</summary>
-    private long PlannedBytes => DiskPlan.FreeAtRest(node.Applier.StateBytes) - kept.OlderImageBytes
-        - (whole.Latest?.Snapshot.SizeBytes ?? (whole.Kept is null ? 0 : node.Applier.StateBytes));
+    private long PlannedBytes => DiskPlan.FreeAtRest(node.DiskRoom.StateBytes) - WholeImageBytes - Disk.Others.Images;
+
+    /// <summary>Tells the other nodes on the disk what this one needs now.</summary>
+    public void Measure()
+    {
+        if (node.HasState)
+            Disk.Own = new(node.Applier.StateBytes, ChangedBytes, WholeImageBytes, Disk.Own.Copies);
+    }
 
     /// <param name="isIdle">Whether no snapshot is in progress. One that is has taken some of its room already.</param>
     public IEnumerable<Symptom> Symptoms(bool isIdle)

@@ -206,6 +206,7 @@ internal sealed class SnapshotManager
     /// <summary>Carries out a turn's snapshot actions: sends chunks, stores a part, or installs a snapshot.</summary>
     public void HandleTurn(Turn turn)
     {
+        _health.Measure();
         _sender.Send(turn.Chunks);
         Archive.Read(turn.ArchiveParts);
         if (turn.Part is { } part)

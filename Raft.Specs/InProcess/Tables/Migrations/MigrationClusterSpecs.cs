@@ -61,6 +61,24 @@ public sealed class MigrationClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void An_activation_is_refused_while_the_copies_of_all_shards_on_a_disk_have_no_room()
+    {
+        var users = Deployed(["ana@a.org"]);
+        var images = Cluster.Nodes.First(node => node != Cluster.WaitForLeader()).ImagesOf(_ward.Group);
+        var otherShards = images.Disk.Join();
+        (images.FreeBytes, otherShards.Own) = (200 << 20, new(0, 0, 0, Copies: 100 << 20));
+        _ward.Pass(5);
+
+        var refused = Assert.ThrowsAny<Exception>(() => { _ = users.Call(client => client.Activate(2)); });
+        Assert.Contains("has less than that", refused.Message);
+        Assert.InRange(otherShards.Others.Copies, 1, otherShards.Others.State);
+
+        otherShards.Leave();
+        _ward.Pass(5);
+        Complete(users);
+    }
+
+    [Fact]
     public void A_copy_pauses_for_a_full_disk_while_writes_go_on_and_a_new_leader_continues_it()
     {
         var engines = new List<TableEngine>();

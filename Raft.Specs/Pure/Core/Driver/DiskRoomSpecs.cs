@@ -41,6 +41,19 @@ public sealed class DiskRoomSpecs
         Assert.Contains($"left on {_nodes[1].Id}.", Assert.IsType<CommandAnswer.StateFull>(Write()).Reason);
     }
 
+    [Fact]
+    public void The_reserve_is_that_of_all_nodes_on_a_disk()
+    {
+        var shards = Array.ConvertAll(_nodes, node => node.Disk.Disk.Join());
+        Array.ForEach(_nodes, node => node.Disk.FreeBytes = 1 << 20);
+
+        Array.ForEach(shards, others => others.Own = new(State: 40 << 20, 0, 0, 0));
+        Assert.IsType<CommandAnswer.StateFull>(Write());
+
+        Array.ForEach(shards, others => others.Leave());
+        Assert.IsType<CommandAnswer.Committed>(Write());
+    }
+
     private ClientAnswer Write()
     {
         _cluster.Run(TimeSpan.FromSeconds(3));
