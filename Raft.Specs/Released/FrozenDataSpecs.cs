@@ -5,7 +5,6 @@ using Raft.Actors.Protocol.Serialization;
 using Raft.Host.Nodes;
 using Raft.Host.Store;
 using Raft.Host.Users;
-using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Released;

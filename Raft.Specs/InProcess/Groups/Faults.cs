@@ -7,7 +7,6 @@ using Raft.Actors.Machines;
 using Raft.Actors.Offline;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;
-using Raft.Specs.InProcess.Tables;
 using Raft.Specs.InProcess.Typed.Immutable;
 using Raft.Specs.Pure.Typed;
 using Raft.Testing;

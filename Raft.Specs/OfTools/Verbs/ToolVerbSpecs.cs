@@ -19,7 +19,7 @@ public sealed class ToolVerbSpecs
     [InlineData("measure store --entries 1 --value-bytes 2 --memory 0 --program f")]
     [InlineData("measure groups --groups 5")]
     [InlineData("measure etcd zones regions --program f")]
-    [InlineData("measure released 0.0.1 0.0.2")]
+    [InlineData("measure released")]
     [InlineData("measure embedded")]
     [InlineData("measure steps Encode Decode")]
     public void The_command_lines_of_released_versions_are_valid(string typed) => Assert.Empty(Parse(typed).Errors);

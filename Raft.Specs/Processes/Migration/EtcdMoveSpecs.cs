@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Raft.Specs.Processes.Shipped;
 using Raft.Specs.Tools.Fixtures;

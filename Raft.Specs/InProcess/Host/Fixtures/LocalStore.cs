@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Raft.Actors.Client;
-using Raft.Actors.Driver;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Store;

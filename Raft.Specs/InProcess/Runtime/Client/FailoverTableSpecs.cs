@@ -152,7 +152,7 @@ public sealed class FailoverTableSpecs : IDisposable
         return new RaftLease(LeaseSettings.Create(settings, "door", node.Name), node.System);
     }
 
-    private static Counter Of(IRaftClient<Bank> bank) => new(
+    private static Counter Of(MachineClient<Bank> bank) => new(
         async () => (await bank.TrySend(new Deposit("ana", 1))).IsCommitted, () => bank.Read(new BalanceOf("ana")));
 
     private static Counter Of(IActorRef bank) => new(

@@ -9,7 +9,7 @@ using Raft.Specs.Tools.Fixtures;
 namespace Raft.Specs.InProcess.Host.Cli.History;
 
 /// <summary>The commands on a backup folder whose schedule goes on rotating it.</summary>
-public sealed class LiveFolderSpecs : HistoryBench, IAsyncLifetime
+public sealed class LiveFolderSpecs : HistoryBench, IDisposable
 {
     private readonly TempFolder _path = TempFolder.Create("live-folder");
     private readonly StringWriter _output = new();
@@ -33,11 +33,9 @@ public sealed class LiveFolderSpecs : HistoryBench, IAsyncLifetime
             File.WriteAllBytes(Path.Combine(_path, name), bytes);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
+    public void Dispose()
     {
-        await _output.DisposeAsync();
+        _output.Dispose();
         _path.Dispose();
     }
 
