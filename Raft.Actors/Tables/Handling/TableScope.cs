@@ -4,8 +4,25 @@ namespace Raft.Actors.Machines;
 internal sealed class TableScope(Handlers handlers, TableTransaction tables, PendingWork work, CommandContext? context)
     : HandlerScope(handlers, work, context)
 {
+    private Dictionary<object, int>? _rowBytes;         // of each timer and effect that the handler has touched
+    private long _workBytes;
+
     public TableTransaction Tables => tables;
 
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>
     public static TableTransaction? TablesOf(Handlers machine) => (Find(machine) as TableScope)?.Tables;
+
+    /// <summary>Their rows are written only after the handler, but it must stop as soon as they do not fit.</summary>
+    public override void Change(PendingWork work)
+    {
+        if (work.Touched is { IsEmpty: false } all && all != PendingWork.Touched && all.Peek() is var touched)
+        {
+            var bytes = TableResult.SizeOf(PendingWorkRows.RowOf(touched, work));
+            _workBytes += bytes - (_rowBytes ??= []).GetValueOrDefault(touched);
+            _rowBytes[touched] = bytes;
+            tables.CheckSize(_workBytes);
+        }
+
+        base.Change(work);
+    }
 }

@@ -10,10 +10,14 @@ internal static class PendingWorkRows
     public static IEnumerable<Row> Between(PendingWork before, PendingWork after) =>
         ReferenceEquals(before, after) && after.Touched!.IsEmpty ? [] : Changes(before, after);
 
+    /// <summary>The row of one of <see cref="PendingWork.Touched"/>.</summary>
+    public static Row RowOf(object touched, PendingWork after) =>
+        touched is EffectId id ? RowOf(id, after.EffectOf(id)) : RowOf((string)touched, after);
+
     private static IEnumerable<Row> Changes(PendingWork before, PendingWork after)
     {
         foreach (var touched in after.Touched!.Distinct())
-            yield return touched is EffectId id ? RowOf(id, after.EffectOf(id)) : RowOf((string)touched, after);
+            yield return RowOf(touched, after);
         if (before.UtcMs != after.UtcMs || before.Failures.Count != after.Failures.Count)
             yield return MetaRows.Key(MetaKind.Totals)
                 .With(new CompactWriter().Number(after.UtcMs).Number(after.Failures.Count).Written);

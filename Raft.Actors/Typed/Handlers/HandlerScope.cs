@@ -30,7 +30,7 @@ internal class HandlerScope : CommandInputs, IDisposable
 
     public bool IsQuery { get; init; }
 
-    public PendingWork PendingWork { get; set; }
+    public PendingWork PendingWork { get; private set; }
 
     public CommandContext Context => _context!.Value;
 
@@ -62,6 +62,9 @@ internal class HandlerScope : CommandInputs, IDisposable
         ? scope
         : throw new InvalidOperationException(
             "Only the handler of a command has a context, and can change the state, timers and effects");
+
+    /// <summary>The handler has started or ended one timer or effect.</summary>
+    public virtual void Change(PendingWork work) => PendingWork = work;
 
     public EffectId NextEffect() => new(Context.Index, ++_effects);
 

@@ -174,7 +174,7 @@ public abstract class RaftMachine : IObjectMachine
                 nameof(delay),
                 "A timer must end, and -1 ms means never. Use CancelTimer for none, or StartTimerAt for a time of day");
         var dueMs = scope.Context.ClockMs + (long)Math.Ceiling(Math.Max(0, delay.TotalMilliseconds));
-        scope.PendingWork = scope.PendingWork.With(new PendingTimer(name, dueMs, Handlers.WriteCommand(command)));
+        scope.Change(scope.PendingWork.With(new PendingTimer(name, dueMs, Handlers.WriteCommand(command))));
     }
 
     /// <summary>
@@ -193,14 +193,14 @@ public abstract class RaftMachine : IObjectMachine
         scope.StampTime();
         var dueMs = due.ToUnixTimeMilliseconds() + (due.UtcTicks % TimeSpan.TicksPerMillisecond == 0 ? 0 : 1);
         var timer = new PendingTimer(name, dueMs, Handlers.WriteCommand(command), IsUtc: true);
-        scope.PendingWork = scope.PendingWork.With(timer);
+        scope.Change(scope.PendingWork.With(timer));
     }
 
     /// <summary>Cancels a timer, if it exists. Its command is then never applied.</summary>
     protected void CancelTimer(string name)
     {
         var scope = HandlerScope.ToChange(Handlers);
-        scope.PendingWork = scope.PendingWork.WithoutTimer(name);
+        scope.Change(scope.PendingWork.WithoutTimer(name));
     }
 
     /// <summary>
@@ -213,8 +213,7 @@ public abstract class RaftMachine : IObjectMachine
     protected void Emit(IRaftEffect effect)
     {
         var scope = HandlerScope.ToChange(Handlers);
-        scope.PendingWork =
-            scope.PendingWork.With(new PendingEffect(scope.NextEffect(), Handlers.WriteEffect(effect)));
+        scope.Change(scope.PendingWork.With(new PendingEffect(scope.NextEffect(), Handlers.WriteEffect(effect))));
     }
 
     /// <summary>

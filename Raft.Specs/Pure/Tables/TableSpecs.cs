@@ -142,6 +142,22 @@ public sealed class TableSpecs : TableBench
     }
 
     [Fact]
+    public void A_handler_stops_as_soon_as_its_effects_are_too_many_but_may_restart_one_timer_at_will()
+    {
+        (MaxCommandBytes, var emitted) = (2000, 0);
+
+        Assert.Contains("raft.max-command-size", Fails(() => Do(() =>
+        {
+            for (; emitted < 10_000; emitted++)
+                Machine.Emits(new Mail(""));
+        })));
+        Do(() => Enumerable.Range(0, 1000).ToList().ForEach(_ => Machine.Later(new OpenTables.Act())));
+
+        Assert.InRange(emitted, 10, 100);
+        Assert.Single(Pending.Timers);
+    }
+
+    [Fact]
     public void A_background_query_may_read_any_number_of_rows_and_names_the_position_of_its_view()
     {
         var query = Engine.QueryLater(BytesOf(new OpenTables.AskSlowly()))!;
