@@ -192,6 +192,10 @@ internal sealed class JsonFormat
             writer.Flush();
             return KeepSpare(writer, json).ToArray();
         }
+        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException)
+        {
+            throw Unwrapped(wrapped);
+        }
         finally
         {
             _refusesNull = false;
@@ -222,6 +226,9 @@ internal sealed class JsonFormat
             check.Compare(new JsonStream(json, length, _options, check), known.Type, value);
             return check;
         });
+
+    /// <summary>Only the inner exception names the limit of the depth.</summary>
+    private static JsonException Unwrapped(JsonException wrapped) => new(wrapped.InnerException!.Message, wrapped);
 
     private void ForReplies(JsonTypeInfo contract)
     {
@@ -290,9 +297,9 @@ internal sealed class JsonFormat
             writer.Flush();
             return (name, _written);
         }
-        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException reason)
+        catch (JsonException wrapped) when (wrapped.InnerException is InvalidOperationException)
         {
-            throw new JsonException(reason.Message, wrapped);       // only this one names the limit of the depth
+            throw Unwrapped(wrapped);
         }
         finally
         {

@@ -110,6 +110,8 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
             var (before, after) = (Whole(row.Before, table), Whole(row.After, table));
             if ((row.Before, row.After) is ({ } old, { } next) && Forgotten(old, next, after!.Value, "$") is { } path)
                 throw new FormatException($"\"after\" lacks {path}. It must be the whole row");
+            if (after is not null && name.Name.Length - table.Stored.Prefix.Length > TableLimits.KeyBytes)
+                throw new FormatException($"its key has more than {TableLimits.KeyBytes} bytes");
             var value = after is null ? null : ValueOf(after.Value, before, access, table);
             return new(row, access, table, name, key, before, after, value);
         }
@@ -137,12 +139,21 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
             _ => [],
         }).FirstOrDefault(found => found is not null);
 
+    /// <summary>The serializer names the type that it wanted, but not how to write one.</summary>
+    private static string WithForm(string problem) =>
+        problem.Contains("DateTime", StringComparison.Ordinal)
+            ? $"{problem.TrimEnd('.')}. Write a time with a T and its zone, such as \"2027-01-31T14:05:00Z\""
+        : problem.Contains("Int", StringComparison.Ordinal)
+            ? $"{problem.TrimEnd('.')}. Write a whole number without quotes and without a fraction, such as 6"
+        : problem;
+
     private object KeyOf(JsonElement given, Shape own)
     {
         var (key, problem) = release.Format.Read("", BytesOf(given), own.Source!);
         var written = StoredJson.Parse(release.Format.WriteValue(
             key ?? throw new FormatException(
-                $"this is no key of the type {TableBrowser.TypeOf(own)}: {problem}. In SQL, write json(_key_json)"),
+                $"this is no key of the type {TableBrowser.TypeOf(own)}: {WithForm(problem)}. In SQL, write "
+                + "json(_key_json)"),
             own.Source!));
         return StoredJson.AreEqual(given, written)
             ? key
@@ -155,11 +166,14 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         var (known, hidden) = StoredJson.Project(BytesOf(after), table.Row);
         var (value, problem) = release.Format.Read("", known, access.RowType);
         var written = release.Format.WriteValue(
-            value ?? throw new FormatException($"the leader's release cannot read \"after\": {problem}"),
+            value ?? throw new FormatException($"the leader's release cannot read \"after\": {WithForm(problem)}"),
             access.RowType, refusesNull: before is null || !HasUndeclaredNull(before.Value, access, table));
-        var stored = StoredJson.Parse(before is { } old
+        var whole = before is { } old
             ? StoredJson.Carry(written, BytesOf(old), table.Row)
-            : StoredJson.Complete(written, table.Row.Stored, StoredJson.Present));
+            : StoredJson.Complete(written, table.Row.Stored, StoredJson.Present);
+        if (whole.Length > TableLimits.RowBytes)
+            throw new FormatException($"\"after\" has {whole.Length} bytes, and the limit is {TableLimits.RowBytes}");
+        var stored = StoredJson.Parse(whole);
         if (StoredJson.AreEqual(after, stored))
             return value;
         var (path, wanted, got) = CorrectionJson.Differences(after, stored, isExact: false).First();

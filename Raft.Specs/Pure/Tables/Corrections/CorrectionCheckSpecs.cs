@@ -43,6 +43,24 @@ public sealed class CorrectionCheckSpecs : CorrectionBench
     }
 
     [Fact]
+    public void The_check_of_the_file_finds_a_row_or_a_key_that_is_too_large()
+    {
+        Deploy<Item>((release, _) => release.Has<string, int>("counts"));
+
+        Assert.Contains("the limit is", Invalid(Sound, Line(Row(1, Old, Old.Replace("tea", new('t', 300_000))))));
+        Assert.Contains("its key has more", Invalid(Line(Row($"'{new string('k', 2000)}'", null, "5", "counts"))));
+    }
+
+    [Fact]
+    public void A_time_or_a_number_as_a_spreadsheet_writes_it_gets_the_form_to_use()
+    {
+        Deploy<Item>((release, _) => release.Has<int, DateTime>("times"));
+
+        Assert.Contains("a time with a T", Invalid(Line(Row(1, null, "'2027-01-31 14:05:00'", "times"))));
+        Assert.All(["6.0", "'6'"], key => Assert.Contains("a whole number", Invalid(Line(Row(key, Old, null)))));
+    }
+
+    [Fact]
     public void A_key_has_only_one_spelling()
     {
         Deploy<Item>((release, _) => release.Has<Guid, int>("counts"));
