@@ -12,6 +12,9 @@ internal sealed class ChangesTable : IDisposable
 {
     public const string Name = "_changes";
 
+    /// <summary>A temporary table hides one with its name, so it has a name that no user's table can have.</summary>
+    private const string Gone = "\"removed rows\"";
+
     private readonly ExportDatabase _database;
     private readonly sqlite3_stmt _insert, _noteGone, _insertMissed;
 
@@ -21,13 +24,13 @@ internal sealed class ChangesTable : IDisposable
             CREATE TABLE {Name} (
               time TEXT, shard INTEGER, position INTEGER, command TEXT, table_name TEXT, key_json TEXT, before TEXT,
               after TEXT, version INTEGER);
-            CREATE TEMP TABLE gone (shard, name, table_name, key_json, PRIMARY KEY (shard, name)) WITHOUT ROWID
+            CREATE TEMP TABLE {Gone} (shard, name, table_name, key_json, PRIMARY KEY (shard, name)) WITHOUT ROWID
             """);
         (_database, _insert) = (database, database.PrepareInsert(Name, 9));
-        _noteGone = database.Prepare("INSERT OR REPLACE INTO temp.gone VALUES (?1, ?2, ?3, ?4)");
+        _noteGone = database.Prepare($"INSERT OR REPLACE INTO temp.{Gone} VALUES (?1, ?2, ?3, ?4)");
         _insertMissed = database.Prepare($"""
             INSERT INTO {Name} SELECT ?1, shard, ?3, ?4, table_name, key_json, NULL, NULL, ?9
-            FROM temp.gone WHERE shard = ?2 AND name = ?5
+            FROM temp.{Gone} WHERE shard = ?2 AND name = ?5
             """);
     }
 

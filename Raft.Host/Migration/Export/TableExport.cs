@@ -185,7 +185,7 @@ internal sealed class TableExport : IDisposable
                 .FirstOrDefault(name => catalog.MigrationOf(name) != other.MigrationOf(name)) is { } table)
             throw new InvalidDataException(
                 $"{first} and {shard} have {table} in different forms, because only one of them has completed its "
-                + "migration. Export again when all shards have, or export them one by one");
+                + "migration. Export them one by one, or at a time when all shards or none have completed it");
     }
 
     private ExportedTable TableOf(string name) =>

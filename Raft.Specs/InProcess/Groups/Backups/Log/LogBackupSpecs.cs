@@ -255,6 +255,28 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    public async Task A_table_may_have_a_name_that_the_export_would_like_for_itself()
+    {
+        _users = new UserTables(_ward, 1, Hocon("1h"), () => Release(email => email, (release, _) =>
+        {
+            var gone = release.Has<int, int>("gone");
+            release.On((Erase erase) =>
+            {
+                gone.Set(erase.Key, 1);
+                return true;
+            });
+        }));
+        _ward.Pass(30);
+        var (since, file) = (Now, NewFile());
+        _users.Get(client => client.Send(new Erase(7)), _ward.Leader);
+        _ward.Pass(20);
+
+        await Raft(0, "export", Place, "--changes-since", since, "--output", file);
+
+        Assert.Equal("1 1", Query(file, "SELECT (SELECT count(*) FROM gone) || ' ' || count(*) FROM _changes"));
+    }
+
+    [Fact]
     public async Task Undo_lists_what_it_cannot_take_back_and_names_the_commands_of_a_range()
     {
         Start(nodes: 1);
