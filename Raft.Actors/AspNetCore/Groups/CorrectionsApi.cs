@@ -64,6 +64,7 @@ internal sealed class CorrectionsApi(OperatorAccess access)
     /// <summary>Returns null after an answer with the error.</summary>
     private static async Task<CorrectionRequest?> Read(HttpContext context)
     {
+        RequestReader.LiftBodyLimit(context, 2L * CorrectionRequest.MaxBytes);
         using var body = new MemoryStream();
         var chunk = new byte[16 << 10];
         while (body.Length <= CorrectionRequest.MaxBytes

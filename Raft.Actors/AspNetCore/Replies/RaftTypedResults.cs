@@ -58,14 +58,18 @@ public sealed class RaftQueryResult<TBody> : IResult, INestedHttpResult, IEndpoi
 internal static class DescribedResponses
 {
     public static void DescribeReply<TBody>(this EndpointBuilder route, string meaning) => route.Describe(
-        Status200OK, Nullable.GetUnderlyingType(typeof(TBody)) ?? typeof(TBody), ["application/json"], meaning);
+        new(Nullable.GetUnderlyingType(typeof(TBody)) ?? typeof(TBody), Status200OK, "application/json"), meaning);
 
     public static void DescribeEmpty(this EndpointBuilder route, int status, string meaning) =>
-        route.Describe(status, typeof(void), [], meaning);
+        route.Describe(new(typeof(void), status), meaning);
 
     public static void DescribeProblem(this EndpointBuilder route, int status, string meaning) =>
-        route.Describe(status, typeof(ProblemDetails), ["application/problem+json"], meaning);
+        route.Describe(new(typeof(ProblemDetails), status, "application/problem+json"), meaning);
 
-    private static void Describe(this EndpointBuilder route, int status, Type body, string[] types, string meaning) =>
-        route.Metadata.Add(new ProducesResponseTypeMetadata(status, body, types) { Description = meaning });
+    /// <summary>ASP.NET Core takes a description from this attribute, but not from the plain metadata.</summary>
+    private static void Describe(this EndpointBuilder route, ProducesResponseTypeAttribute response, string meaning)
+    {
+        response.Description = meaning;
+        route.Metadata.Add(response);
+    }
 }

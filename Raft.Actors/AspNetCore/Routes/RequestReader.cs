@@ -100,6 +100,13 @@ internal class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout)
             : "maxStaleness needs consistency=stale.");
     }
 
+    /// <summary>Replaces the application's limit for a body, which is meant for its own routes.</summary>
+    public static void LiftBodyLimit(HttpContext context, long mostBytes)
+    {
+        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = mostBytes;
+    }
+
     /// <summary>A parameter that is a whole number, or its default if it is absent.</summary>
     public static async Task<long?> Number(HttpContext context, string name, long usual, long least, long most)
     {

@@ -1,6 +1,5 @@
 using Akka.Event;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Offline;
@@ -94,8 +93,7 @@ internal static class RestoreApi
     /// <summary>Stores the body beside the data, because the temporary folder of a container may be memory.</summary>
     private static async Task<FileStream> Receive(RaftGroup shard, HttpContext context)
     {
-        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-            limit.MaxRequestBodySize = MostBytes;
+        RequestReader.LiftBodyLimit(context, MostBytes);
         var folder = StoredNodes.Of(shard.System.Settings.Config, shard.Settings)?.Folder ?? Path.GetTempPath();
         var file = OwnFile.Nameless(folder);
         try

@@ -75,6 +75,8 @@ builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, Oper
 builder.Services.AddAuthorizationBuilder()
     .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
 builder.AddTelemetry();
+// A larger body could not become a command: see raft.max-command-size. Kestrel would read up to 30 MB.
+builder.WebHost.ConfigureKestrel(server => server.Limits.MaxRequestBodySize = 1 << 20);
 
 var app = builder.Build();
 app.MapHealth("live", "ready", "serving", "leader");
@@ -101,6 +103,9 @@ if (shutdown?.ShutdownReason is CoordinatedShutdown.ClusterDowningReason)
 
 async Task<IResult> Ask(string id, object message)
 {
+    // In a path, a slash arrives as %2F, so two different ids would mean one account.
+    if (id.Contains('%'))
+        return Results.BadRequest("The id of an account must have no slash and no percent sign.");
     var accounts = await app.Services.GetRequiredService<IRequiredActor<Account>>().GetAsync();
     // Sharding can drop a message while the account moves to another member.
     for (var attempt = 0; attempt < 4; attempt++)

@@ -16,7 +16,7 @@ public sealed class ServiceSpecs
             var tooMany = await http.PostAsJsonAsync("/reservations", new Reserve("order-1", "tea", amount + 1));
 
             Assert.Equal(HttpStatusCode.Conflict, tooMany.StatusCode);
-            Assert.Equal($$"""{"value":{{amount}},"reserved":0}""", await http.GetStringAsync("/stock/tea"));
+            Assert.Equal($$"""{"value":{{amount}},"reserved":0}""", await http.GetStringAsync("/product?sku=tea"));
         })));
 
     [Fact]

@@ -16,6 +16,8 @@ builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, Oper
 builder.Services.AddAuthorizationBuilder()
     .AddPolicy("operators", policy => policy.AddAuthenticationSchemes("token").RequireRole("operator"));
 builder.AddTelemetry();
+// A larger body could not become a command: see raft.max-command-size. Kestrel would read up to 30 MB.
+builder.WebHost.ConfigureKestrel(server => server.Limits.MaxRequestBodySize = 1 << 20);
 builder.Services.ConfigureHttpJsonOptions(json =>
 {
     // During an upgrade an old node must refuse a request with a new property, instead of ignoring the property.
@@ -35,7 +37,8 @@ var inventory = app.Services.GetRequiredService<IRaftClient<Inventory>>();
 app.MapPost("/stock", (AddStock add) => inventory.TrySend(add).ToTypedResult(FreeItems.Of));
 app.MapPost("/reservations", (Reserve reserve) => inventory.TrySend(reserve).ToTypedResult(FreeItems.Of));
 app.MapPost("/shipments", (Ship ship) => inventory.TrySend(ship).ToTypedResult(FreeItems.Of));
-app.MapGet("/stock/{sku}", (string sku) => inventory.TryRead(new StockOf(sku)).ToTypedResult(
+// A key that can be any text belongs into the query string. In a path, a slash would arrive as %2F.
+app.MapGet("/product", (string sku) => inventory.TryRead(new StockOf(sku)).ToTypedResult(
     product => new StockLevel(product.Free, product.Reserved)));
 app.MapGet("/stock", (string? next) => inventory.TryRead(new ListProducts(next)).ToTypedResult(
     page => page.Select(item => new ListedProduct(item.Key, item.Value.Free, item.Value.Reserved))));

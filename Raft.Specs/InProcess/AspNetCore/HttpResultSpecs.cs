@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -87,8 +87,8 @@ public sealed class HttpResultSpecs
     }
 
     private static IEnumerable<string> Described(Delegate route) =>
-        RequestDelegateFactory.InferMetadata(route.Method).EndpointMetadata.OfType<IProducesResponseTypeMetadata>()
-            .Select(response => $"{response.StatusCode} {response.Type?.Name}");
+        RequestDelegateFactory.InferMetadata(route.Method).EndpointMetadata.OfType<ProducesResponseTypeAttribute>()
+            .Select(response => $"{response.StatusCode} {response.Type.Name}");
 
     private static Task<TypedAnswer<T>> Sent<T>(CommandAnswer outcome, T reply) =>
         Task.FromResult(new TypedAnswer<T>(outcome, reply));

@@ -143,7 +143,7 @@ public sealed class SampleSpecs : IDisposable
         for (var node = 0; node < Size; node++)
             await Wait.Until("the request succeeds", async () =>
             {
-                (var code, counts[node]) = await Send(node, HttpMethod.Get, $"stock/{sku}", null);
+                (var code, counts[node]) = await Send(node, HttpMethod.Get, $"product?sku={sku}", null);
                 return code == HttpStatusCode.OK;
             });
         return Assert.Single(counts.Distinct());

@@ -59,7 +59,7 @@ public sealed partial class TemplateSpecs : IDisposable
     }
 
     [ShellTheory]
-    [InlineData(Machine, 8101, "inventory", "stock", "stock/tea", "\"value\":12")]
+    [InlineData(Machine, 8101, "inventory", "stock", "product?sku=tea", "\"value\":12")]
     [InlineData(Actors, 8201, "journal", "accounts/ana", "accounts/ana", "\"sum\":12")]
     [Trait(SpecRun.Trait, SpecRun.Nightly)]
     public async Task One_command_starts_three_nodes_that_outlive_their_leader_and_export_telemetry(
