@@ -45,7 +45,7 @@ internal sealed class JsonValues : JsonConverterFactory
         select ((Enum)field.GetValue(null)!, TypeNames.Checked(since.Version, $"{choice.Name}.{field.Name}"));
 
     /// <summary>Also keeps half of a surrogate pair, which UTF-8 does not have.</summary>
-    private sealed class AnyString : JsonConverter<string>
+    internal sealed class AnyString : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
@@ -81,7 +81,7 @@ internal sealed class JsonValues : JsonConverterFactory
     }
 
     /// <summary>Does not convert a local time, because the nodes can be in different time zones.</summary>
-    private sealed class WallTime : JsonConverter<DateTime>
+    internal sealed class WallTime : JsonConverter<DateTime>
     {
         private const string Local = " local";
 

@@ -120,7 +120,7 @@ internal static class KeyBytes
 
     /// <summary>Reads an atom. Unlike the methods of its element, this keeps half of a surrogate pair.</summary>
     public static T Read<T>(JsonElement value) =>
-        value.Deserialize((JsonTypeInfo<T>)JsonFormat.OfStorable(null).ContractOf(typeof(T)))!;
+        value.Deserialize((JsonTypeInfo<T>)AtomJson.Default.GetTypeInfo(typeof(T))!)!;
 
     // NaN comes first, and the two zeros are one key.
     private static long Rank(double number) =>
