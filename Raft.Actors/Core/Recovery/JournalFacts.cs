@@ -43,8 +43,11 @@ internal sealed record JournalFacts(
         _ => JournalVerdict.Another,
     };
 
-    /// <summary>Whether the node has a note of another file, or of a later generation of this one.</summary>
-    public bool IsUnlikeNote => Noted?.IsCurrent(Found) == false;
+    /// <summary>
+    /// Whether the node has a note of another file, or of a later state of this one. A journal that has been elsewhere
+    /// may have left a copy there, so a short one is never taken for damage.
+    /// </summary>
+    public bool IsUnlikeNote => Noted is not null && (!Noted.IsCurrent(Found) || Highest < LastEvent);
 
     /// <summary>
     /// The mark with which a node accepts a journal that an operator has chosen. If that has no event of the node, it

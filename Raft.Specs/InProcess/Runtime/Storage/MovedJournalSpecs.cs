@@ -95,6 +95,18 @@ public sealed class MovedJournalSpecs : JournalPlaceSpecs
     }
 
     [Fact]
+    public async Task An_older_copy_is_refused_also_after_the_node_has_run_with_the_moved_journal()
+    {
+        await CopyAndWrite(hasNote: true);
+        Put(Real);
+        await RunUntilMark("old", Journal, state: 3);
+
+        Put(Former);
+
+        await AssertRefused("old", Journal);
+    }
+
+    [Fact]
     public async Task Without_a_note_and_a_mark_the_snapshot_shows_that_an_empty_journal_is_wrong()
     {
         await Fill("old", Real);

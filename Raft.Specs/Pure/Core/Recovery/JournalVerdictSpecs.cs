@@ -21,7 +21,8 @@ public sealed class JournalVerdictSpecs
         no-note,current  | 0      | *       | *      | *       | Own
         old,other        | 0      | *       | *      | *       | Outdated
         no-note,current  | 10     | 10,11   | *      | *       | Own
-        no-note,current  | 10     | 9       | yes    | *       | Own
+        no-note          | 10     | 9       | yes    | *       | Own
+        current          | 10     | 9       | yes    | *       | Another
         no-note,current  | 10     | 9       | no     | *       | Another
         no-note,current  | 10     | 0       | *      | *       | Another
         old,other        | 10     | *       | *      | *       | Another
