@@ -27,7 +27,8 @@ internal static class TableReports
         .Take(MaxSymptoms)
         .Select(job => job.Kind switch
         {
-            JobKind.Unfilled => UnfinishedFills.SymptomOf(job),
+            JobKind.Fill or JobKind.Unfilled => UnfinishedFills.SymptomOf(job),
+            _ when job.AwaitsFill => UnfinishedFills.SymptomOf(job),
             JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it is not in use."),
             _ => Stuck(job, $"The {job} cannot continue."),
         });
@@ -48,8 +49,9 @@ internal static class TableReports
                tables.BuildOf(index) is { } build
                    ? Show(index.Name, "building", build)
                    : new(index.Name, "ready", null, []))
-           let work = tables.Jobs.Where(job => job.Id == table.Id).Select(job => Show($"{job}", "running", job))
-               .Concat(Waiting(tables, release, table))
+           let work = tables.Jobs.Where(job => job.Id == table.Id
+                   || (job.Kind == JobKind.Unfilled && TableCatalog.IsWithin(job.Subject, table.Name)))
+               .Select(job => Show($"{job}", "running", job)).Concat(Waiting(tables, release, table))
            let shape = tables.Catalog.Root.Find(table.Name)!
            select new TableSummary(
                table.Name, size.Rows, size.Bytes, [.. indexes], [.. work], TableBrowser.TypeOf(shape.Parts[0]),
@@ -76,6 +78,6 @@ internal static class TableReports
             migration.Version > tables.Catalog.Version ? "not activated" : "waiting", null, []);
 
     private static TableWork Show(string name, string state, TableJob job) =>
-        new(name, job.IsStuck ? "failed" : state, job.Kind == JobKind.Unfilled ? null : job.RowsDone,
-            [.. job.Problems]);
+        new(name, job.AwaitsFill ? "waiting" : job.IsStuck ? "failed" : state,
+            job.Kind == JobKind.Unfilled ? null : job.RowsDone, [.. job.Problems]);
 }

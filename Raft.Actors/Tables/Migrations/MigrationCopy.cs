@@ -27,7 +27,11 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         if (job.Place?.Build == migrations.Build)
             return;
         var (place, reserved) = migrations.Reserve(catalog, job.Version);
-        var first = JobOf(migrations.Of(job.Version).First(), tables) with { Place = place };
+        var first = JobOf(migrations.Of(job.Version).First(), tables) with
+        {
+            Place = place,
+            RetryMs = job.AwaitsFill ? TableJob.Never : 0,
+        };
         tables.SetJobs([.. tables.Jobs.Select(one => ReferenceEquals(one, job) ? first : one), .. Discard()]);
         tables.SetCatalog(reserved);
     }

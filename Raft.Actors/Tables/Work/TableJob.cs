@@ -49,6 +49,9 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
 
     public bool IsStuck => RetryMs != 0;
 
+    /// <summary>Whether it is a migration that <see cref="UnfinishedFills"/> holds back.</summary>
+    public bool AwaitsFill => Kind == JobKind.Copy && RetryMs == Never;
+
     public bool Grows => Kind is JobKind.Build or JobKind.Copy;
 
     /// <summary>Whether an activation has begun it, whose version is complete only when it has ended.</summary>

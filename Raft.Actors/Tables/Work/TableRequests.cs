@@ -100,6 +100,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         ImmutableArray<TableStep> steps =
             [.. Schema.Steps.Where(step => step.Version > Catalog.Version && step.Version <= order.Version)];
         RefusePendingMessages(steps);
+        UnfinishedFills.Check(tables, steps);
         var migrated = steps.Where(step => step.Kind == StepKind.Migrate).ToList();
         foreach (var version in migrated.Select(step => step.Version).Distinct())
         {

@@ -1,11 +1,13 @@
+using System.Collections.Immutable;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Data of versions 0.7.0 and 0.8.0 can have a fill, which computed a property in place. No release has its function,
-/// so a leader ends it and leaves a reminder among the jobs. That goes with the old table at a migration's switch, with
-/// a drop, or at an operator's request.
+/// so a leader ends it and leaves a reminder among the jobs. Nothing shows whether a later migration has computed the
+/// values, so the reminder goes only with a drop of its property, or at an operator's request. Until then, no step may
+/// copy the missing values elsewhere, or erase what they are computed from.
 /// </summary>
 /// <remarks>
 /// A node of 0.8.0 takes the reminder for a job that is stuck for ever, so it reports the same problem and never runs
@@ -13,40 +15,73 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 internal static class UnfinishedFills
 {
+    private const string Accepting = "raft tables --accept-fill";
+
     /// <summary>This comes first in each entry, so that no other job and no handler meets a fill.</summary>
     public static void End(TableTransaction tables)
     {
-        if (!tables.Jobs.Any(job => job.Kind == JobKind.Fill))
+        var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill).Count();
+        if (first == tables.Jobs.Length)
             return;
-        tables.SetJobs(tables.Jobs.Select(job => job.Kind == JobKind.Fill ? ReminderOf(job) : job));
+        tables.SetJobs(tables.Jobs.Select((job, at) => job.Kind switch
+        {
+            JobKind.Fill => ReminderOf(job),
+            JobKind.Copy when at > first => job with { RetryMs = TableJob.Never },
+            _ => job,
+        }));
         TableChore.NoteCompleteVersion(tables);
     }
 
-    /// <summary>Removes the reminders of what lies within some paths.</summary>
-    public static void Forget(TableTransaction tables, IEnumerable<string> paths) => tables.SetJobs(tables.Jobs.Where(
-        job => job.Kind != JobKind.Unfilled || !paths.Any(path => TableCatalog.IsWithin(job.Subject, path))));
+    /// <summary>Only a migration of its own table, or a drop of its property, can be a fill's remedy.</summary>
+    /// <exception cref="CommandFailedException">Another step would be activated.</exception>
+    public static void Check(TableTransaction tables, ImmutableArray<TableStep> steps)
+    {
+        var open = tables.Jobs.Where(job => job.Kind == JobKind.Unfilled).Select(job => job.Subject).ToList();
+        if (open is [var first, ..]
+            && steps.FirstOrDefault(step => !open.Exists(path => TableCatalog.IsWithin(path, step.Path))) is { } other)
+            throw new CommandFailedException(
+                $"the step for {other.Path} must wait, because the fill of {first} has not reached all rows. Give them "
+                + $"their values in an earlier version, or keep them as they are. Then run {Accepting} {first}");
+    }
+
+    /// <summary>Removes the reminders within some paths. After the last one, the migrations behind them run.</summary>
+    public static void Forget(TableTransaction tables, IEnumerable<string> paths)
+    {
+        var kept = tables.Jobs.RemoveAll(
+            job => job.Kind == JobKind.Unfilled && paths.Any(path => TableCatalog.IsWithin(job.Subject, path)));
+        var isOpen = kept.Any(job => job.Kind == JobKind.Unfilled);
+        tables.SetJobs(kept.Select(job => job.AwaitsFill && !isOpen ? job with { RetryMs = 0 } : job));
+    }
 
     /// <summary>A property without a reminder is no error, so that an operator can ask all shards, and again.</summary>
     /// <exception cref="CommandFailedException">The path names no property.</exception>
     public static string Accept(TableTransaction tables, string path)
     {
         var catalog = tables.Catalog;
-        if (!catalog.Steps.Any(step => step.Kind == StepKind.Fill && step.Path == path)
+        if (!tables.Jobs.Any(job => job.Kind == JobKind.Unfilled && job.Subject == path)
+            && !catalog.Steps.Any(step => step.Kind == StepKind.Fill && step.Path == path)
             && (catalog.Root.Find(path) is not null || !catalog.Root.WithPaths().Any(part => part.Path == path)))
             throw new CommandFailedException($"there is no property {path}");
         Forget(tables, [path]);
         return $"{path} is accepted as it is";
     }
 
-    public static Symptom SymptomOf(TableJob reminder) => new(
-        ProblemCode.FillFailing, null,
-        $"The {reminder} has ended early, so some rows may have the default or an old value.")
-    {
-        Advice = "No row is lost. Compute the property with a migration of its table. Or keep the rows as they are "
-            + $"with raft tables --accept-fill {reminder.Subject}.",
-    };
+    /// <summary>The problem of a fill, of its reminder, or of a migration that waits behind one.</summary>
+    public static Symptom SymptomOf(TableJob job) => job.AwaitsFill
+        ? new(ProblemCode.FillFailing, null, $"The {job} waits, because it may read the values of an unfinished fill.")
+        {
+            Advice = "Correct the rows that lack them, or let the migration compute them. It begins after "
+                + $"{Accepting}.",
+        }
+        : new(ProblemCode.FillFailing, null,
+            $"The {job} has ended early, so some rows may have the default or an old value.")
+        {
+            Advice = "No row is lost. Compute the property with a migration of its table, or keep the rows as they "
+                + $"are. Then run {Accepting} {job.Subject}.",
+        };
 
-    private static TableJob ReminderOf(TableJob fill) => new(JobKind.Unfilled, fill.Id, fill.Subject, fill.Version)
+    /// <summary>It has no table's id, because it must outlive the switch of a migration.</summary>
+    private static TableJob ReminderOf(TableJob fill) => new(JobKind.Unfilled, Id: 0, fill.Subject, fill.Version)
     {
         RetryMs = TableJob.Never,
         Problems = ["a leader without Fill has ended this fill before its last row"],

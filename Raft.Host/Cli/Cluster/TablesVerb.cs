@@ -24,7 +24,7 @@ internal sealed class TablesVerb : ClientVerb
 
     private readonly Option<string> _accept = new("--accept-fill")
     {
-        Description = "Keep the rows of an unfinished fill as they are, in a group or a whole set",
+        Description = "Accept the rows of an unfinished fill as they are now, in a group or a whole set",
         HelpName = "PROPERTY",
     };
 

@@ -6,19 +6,27 @@ namespace Raft.Specs.Pure.Tables;
 internal static class StoredFills
 {
     /// <summary>Activates a version with a fill for each path, behind the jobs that run.</summary>
-    public static void Activate(TableEngine engine, CommandContext context, int version, params string[] paths)
+    public static void Activate(TableEngine engine, CommandContext context, int version, params string[] paths) => Add(
+        engine, context, version, paths, isFirst: false,
+        engine.Binding.Catalog.Activate(
+            version, [.. paths.Select(path => new TableStep(version, StepKind.Fill, path))]));
+
+    /// <summary>Puts a fill before the migrations of the active version.</summary>
+    public static void Precede(TableEngine engine, CommandContext context, string path) =>
+        Add(engine, context, engine.Binding.Catalog.Version, [path], isFirst: true, engine.Binding.Catalog);
+
+    private static void Add(
+        TableEngine engine, CommandContext context, int version, string[] paths, bool isFirst, TableCatalog catalog)
     {
         var (rows, key) = (engine.Disk.Rows, MetaRows.Key(MetaKind.Jobs));
         var running = TableJob.ReadAll(new RowTransaction(rows.View).Find(key)?.Value ?? default);
-        var catalog = engine.Binding.Catalog
-            .Activate(version, [.. paths.Select(path => new TableStep(version, StepKind.Fill, path))]);
         var fills = paths.Select(
             path => new TableJob(JobKind.Fill, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
         var result = new TableResult(
             new(EntryCause.Tick), rows.Head.Position, ResultOutcome.Committed, default,
             [
                 MetaRows.Key(MetaKind.Catalog).With(catalog.Write()),
-                key.With(TableJob.WriteAll([.. running, .. fills])),
+                key.With(TableJob.WriteAll(isFirst ? [.. fills, .. running] : [.. running, .. fills])),
             ]);
         engine.Apply(context, result.Write());
     }

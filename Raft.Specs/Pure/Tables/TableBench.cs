@@ -241,6 +241,8 @@ public abstract class TableBench : ILeaderInputs
     private protected void ActivateFills(int version, params string[] paths) =>
         StoredFills.Activate(Engine, NextContext(), version, paths);
 
+    private protected void PutFillFirst(string path) => StoredFills.Precede(Engine, NextContext(), path);
+
     private protected TrialReport Try(int version = 2)
     {
         var trial = Engine.TrialOf(version, MaxCommandBytes);

@@ -43,16 +43,16 @@ public sealed class UnfinishedFillSpecs : TableBench
     }
 
     [Fact]
-    public void A_migration_of_its_table_ends_the_problem_with_the_switch()
+    public void A_migration_of_its_table_can_compute_it_but_only_an_operator_knows_whether_it_has()
     {
         ActivateFills(2, "items.Note");
         var items = DeployAfter(2, (release, table) => Compute(release, table, version: 3));
         Assert.Empty(Try(version: 3).Failures);
 
         Activate(3);
-        Request(TableRequestKind.Chore);
-        Assert.Single(Engine.Symptoms);
         FinishChores();
+        Assert.Contains("fill of items.Note", Assert.Single(Engine.Symptoms).Sentence);
+        Request(TableRequestKind.AcceptFill, "items.Note");
 
         Assert.Empty(Engine.Symptoms);
         Assert.Equal("filled filled 3 4 5", NotesOf(items));
@@ -60,7 +60,43 @@ public sealed class UnfinishedFillSpecs : TableBench
     }
 
     [Fact]
-    public void So_does_a_drop_of_its_property()
+    public void A_migration_behind_it_waits_for_the_operator_whichever_build_leads()
+    {
+        Deploy<Line>((release, table) => Compute(release, table, version: 2));
+        Activate();
+        PutFillFirst("others.Note");
+
+        Deploy<Line>((release, table) => Compute(release, table, version: 2));
+        FinishChores();
+        Assert.Equal(1, Engine.Binding.Catalog.CompleteVersion);
+        Assert.Contains(Engine.Symptoms, one => one.Sentence.Contains("migration of items to version 2 waits"));
+        Request(TableRequestKind.AcceptFill, "others.Note");
+        FinishChores();
+
+        Assert.Equal((2, 0), (Engine.Binding.Catalog.CompleteVersion, Engine.Symptoms.Count()));
+    }
+
+    [Fact]
+    public void No_other_step_is_activated_before_it_is_accepted()
+    {
+        ActivateFills(2, "others.Note");
+
+        DeployAfter(2, (release, table) => Compute(release, table, version: 3));
+        Assert.Contains("--accept-fill others.Note", Fails(() => Activate(3)));
+        Deploy<Bare>((release, _) =>
+        {
+            release.Follows(2);
+            release.Drops("items.Note", version: 3);
+        });
+        Assert.Contains("the step for items.Note must wait", Fails(() => Activate(3)));
+        Request(TableRequestKind.AcceptFill, "others.Note");
+        Activate(3);
+
+        Assert.Equal(3, Engine.Binding.Catalog.Version);
+    }
+
+    [Fact]
+    public void A_drop_of_its_property_ends_the_problem()
     {
         ActivateFills(2, "items.Note");
         Deploy<Bare>((release, _) =>

@@ -41,8 +41,9 @@ internal static class TableMutants
         new("tables: an old release runs after an activation", nameof(CatalogMerge),
             "_schema.Newest < _catalog.Version", "_schema.Newest < 0") { Spec = Catalog },
         new("tables: an unfinished fill ends in silence", nameof(UnfinishedFills),
-            "Select(job => job.Kind == JobKind.Fill ? ReminderOf(job) : job)", "Where(job => job.Kind != JobKind.Fill)")
-        { Spec = nameof(UnfinishedFillSpecs) },
+            "Id: 0, fill.Subject", "fill.Id, fill.Subject") { Spec = nameof(UnfinishedFillSpecs) },
+        new("tables: a migration copies the defaults of an unfinished fill", nameof(UnfinishedFills),
+            "when at > first", "when at < 0") { Spec = nameof(UnfinishedFillSpecs) },
         new("tables: a property moves unnoticed under another name", nameof(CatalogMerge),
             "EndsOf(other).Owner == EndsOf(path).Owner", "EndsOf(other) == EndsOf(path)") { Spec = Edits },
         new("tables: a restore guesses which shard has the right default", nameof(CatalogAgreement),
