@@ -82,7 +82,7 @@ internal sealed class HostedGroup(
         // A group without a folder uses that of the system's default group, which may start later.
         if (options.DataFolder is null
             && Neighbours?.FirstOrDefault(one => one.IsDefaultOfSystem)?.DataFolder is { } shared)
-            Storage.DurableFile.MakeFolder(shared, isPrivate: false);
+            Storage.DurableFile.MakeFolder(shared);
         var groups = RaftGroups.Get(system);
         groups.HostedDefaults ??= (Neighbours ?? [options]).FirstOrDefault(one => one.IsDefaultOfSystem)?.ToConfig();
         CheckKeys(system);

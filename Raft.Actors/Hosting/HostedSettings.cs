@@ -23,7 +23,7 @@ internal static class HostedSettings
     {
         var (settings, config) = Read(options, fallback);
         if (options.DataFolder is { } folder)
-            DurableFile.MakeFolder(folder, isPrivate: false);
+            DurableFile.MakeFolder(folder);
         settings = settings with
         {
             JournalPluginId = PluginFor(group, settings.JournalPluginId, config, system),

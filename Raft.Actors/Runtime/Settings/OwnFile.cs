@@ -26,6 +26,24 @@ internal static class OwnFile
         return file;
     }
 
+    /// <summary>
+    /// Leaves a file to its owner if everyone can read it. Any other mode is an operator's choice. This does not open
+    /// the file, because closing it would release the locks that SQLite holds in this process.
+    /// </summary>
+    public static void Restrict(string path)
+    {
+        try
+        {
+            if (!OperatingSystem.IsWindows() && File.Exists(path)
+                && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead))
+                File.SetUnixFileMode(path, Owner);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Only its owner can change the mode, and some file systems have one mode for all files.
+        }
+    }
+
     /// <summary>Creates a folder for its owner only. An existing one does not change.</summary>
     public static void MakeFolder(string path)
     {

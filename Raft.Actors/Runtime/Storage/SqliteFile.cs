@@ -3,6 +3,7 @@ using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
+using Raft.Actors.Security;
 
 namespace Raft.Actors.Storage;
 
@@ -143,6 +144,9 @@ internal static class SqliteFile
         {
             // Opening reads nothing yet. It resolves links, and SQLite keeps the log beside their target.
             connection.Open();
+            // SQLite gives the files that it creates beside the database the mode of that.
+            foreach (var ending in connection.DataSource.Length > 0 ? Companions.Prepend("") : [])
+                OwnFile.Restrict(connection.DataSource + ending);
             WriteAheadLog.Check(connection.DataSource);
             RollbackJournal.Check(connection.DataSource);
             ClosingNote.CheckAndDelete(connection.DataSource);
