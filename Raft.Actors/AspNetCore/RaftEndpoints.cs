@@ -13,9 +13,9 @@ public static class RaftEndpoints
     /// </summary>
     /// <remarks>
     /// The API can remove members and download all data. So the host does not start unless you call
-    /// <c>RequireAuthorization</c> on the result, or <c>AllowAnonymous</c> to open it to everyone. One process is
-    /// enough to reach all members, so it can be behind a load balancer. The routes do not inherit the application's
-    /// request timeouts, output cache and CORS policy.
+    /// <c>RequireAuthorization</c> on the result, with a policy that requires more than a login, or
+    /// <c>AllowAnonymous</c> to open it to everyone. One process is enough to reach all members, so it can be behind a
+    /// load balancer. The routes do not inherit the application's request timeouts, output cache and CORS policy.
     /// </remarks>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="path">The path of the dashboard. The API is below it.</param>

@@ -27,7 +27,6 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
         ["preferred_username", "name", "email", ClaimTypes.Email, "sub", ClaimTypes.NameIdentifier];
 
     private readonly ILogger _log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Raft.AspNetCore");
-    private int _hasWarned;
 
     /// <summary>Marks a file of the page, which has no data, and must load before a user can sign in.</summary>
     public static T WithoutData<T>(T route)
@@ -144,16 +143,8 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
     [LoggerMessage(LogLevel.Critical, "The application stops: {Reason}")]
     private partial void LogStops(string reason);
 
-    [LoggerMessage(
-        LogLevel.Warning, "MapRaft(\"{Path}\") lets {Who} remove members and download all data. {Remedy}")]
-    private partial void LogTooOpen(string path, string who, string remedy);
-
-    // ASP.NET Core builds each route several times.
-    private void WarnOnce(string who, string remedy)
-    {
-        if (Interlocked.Exchange(ref _hasWarned, 1) == 0)
-            LogTooOpen(path, who, remedy);
-    }
+    private InvalidOperationException TooOpen(string who, string remedy) =>
+        new($"MapRaft(\"{path}\") would let {who} remove members and download all data. {remedy}.");
 
     private void Check(EndpointBuilder route)
     {
@@ -173,7 +164,7 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
         if (!isClosed && adminPolicy is null)
         {
             if (!HostMiddleware.OwnOf(route.Metadata).OfType<IAllowAnonymous>().Any())
-                WarnOnce("everyone", "A MapGroup around it has AllowAnonymous. Move it out of that group and add "
+                throw TooOpen("everyone", "A MapGroup around it has AllowAnonymous. Move it out of that group and add "
                     + "RequireAuthorization, or call AllowAnonymous on MapRaft itself if that is intended");
             if (forCorrections.Count == 0)
                 return;
@@ -191,7 +182,7 @@ internal sealed partial class OperatorAccess(IServiceProvider services, string p
         var forChanges =
             AuthorizationPolicy.CombineAsync(known, required, route.Metadata.OfType<AuthorizationPolicy>());
         if (forChanges.Result?.Requirements.All(one => one is DenyAnonymousAuthorizationRequirement) == true)
-            WarnOnce("every signed-in user", "Give it a policy that requires a role or a claim of your operators");
+            throw TooOpen("every signed-in user", "Give it a policy that requires a role or a claim of your operators");
     }
 
     private sealed class NoData : IAllowAnonymous;

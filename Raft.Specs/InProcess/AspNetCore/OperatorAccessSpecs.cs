@@ -160,23 +160,17 @@ public sealed class OperatorAccessSpecs
     }
 
     [Fact]
-    public async Task Routes_that_are_more_open_than_they_look_get_one_warning()
+    public async Task The_host_starts_if_the_routes_are_open_on_purpose_or_changes_need_a_role()
     {
-        await Warns("every signed-in user", app => app.MapRaft().RequireAuthorization());
-        await Warns("signed-in", app => app.MapRaft().RequireAuthorization(all => all.RequireAuthenticatedUser()));
-        await Warns("lets everyone", app => app.MapGroup("/ops").AllowAnonymous().MapRaft());
-        await Warns(null, app => app.MapRaft().AllowAnonymous());
-        await Warns(null, app => app.MapRaft(adminPolicy: "admins").RequireAuthorization());
-        await Warns(null, app => app.MapGroup("/ops").RequireAuthorization("admins").MapRaft().RequireAuthorization());
+        await Starts(app => app.MapRaft().AllowAnonymous());
+        await Starts(app => app.MapRaft(adminPolicy: "admins").RequireAuthorization());
+        await Starts(app => app.MapGroup("/ops").RequireAuthorization("admins").MapRaft().RequireAuthorization());
 
-        static async Task Warns(string? text, Action<WebApplication> map)
+        static async Task Starts(Action<WebApplication> map)
         {
             await using var shop = new ShopCluster { Map = map, HasNodes = false };
             await shop.Start(0);
-            if (text is null)
-                Assert.Empty(shop.Log.All);
-            else
-                Assert.Matches($"^Warning: .*{text}", Assert.Single(shop.Log.All));
+            Assert.Empty(shop.Log.All);
         }
     }
 
@@ -188,6 +182,9 @@ public sealed class OperatorAccessSpecs
         await Refused("'operators', which does not exist", app => app.MapRaft().RequireAuthorization("operators"));
         await Refused("'admin', which does not exist", app => app.MapRaft(adminPolicy: "admin").AllowAnonymous());
         await Refused("has both", app => app.MapRaft().RequireAuthorization("viewers").AllowAnonymous());
+        await Refused("every signed-in user", app => app.MapRaft().RequireAuthorization());
+        await Refused("signed-in", app => app.MapRaft().RequireAuthorization(all => all.RequireAuthenticatedUser()));
+        await Refused("would let everyone", app => app.MapGroup("/ops").AllowAnonymous().MapRaft());
 
         static async Task Refused(string remedy, Action<WebApplication> map)
         {
