@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Raft.Analyzers;
 
-/// <summary>The warnings. RaftAkka.Actors.targets and docs/analyzer.md list them too.</summary>
+/// <summary>The errors. docs/analyzer.md lists them too.</summary>
 internal static class Rules
 {
     // Each correction changes what a stored command does, and an old entry has no time of day.
@@ -85,12 +85,12 @@ internal static class Rules
     } is { } message ? Failure(rule.Id, $"{rule.Title}", message) : null;
 
     private static DiagnosticDescriptor Failure(string id, string title, string message) => new(
-        id, title, message, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
+        id, title, message, "RaftAkka", DiagnosticSeverity.Error, isEnabledByDefault: true,
         "Each kind of handler can use only a part of its state machine.",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 
     private static DiagnosticDescriptor Rule(string id, string title, string message) => new(
-        id, title, message + InNewVersion, "RaftAkka", DiagnosticSeverity.Warning, isEnabledByDefault: true,
+        id, title, message + InNewVersion, "RaftAkka", DiagnosticSeverity.Error, isEnabledByDefault: true,
         "Every node runs a handler, and runs it again after a restart.",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 }

@@ -25,14 +25,13 @@ public sealed class AnalyzerManualSpecs
     }
 
     [Fact]
-    public void The_package_and_the_manual_name_each_warning()
+    public void Each_rule_is_an_error_that_the_manual_explains()
     {
-        var targets = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "RaftAkka.Actors.targets"));
         var sections = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors/docs/analyzer.md")).Split("\n## ");
 
         Assert.All(new DeterminismAnalyzer().SupportedDiagnostics, rule =>
         {
-            Assert.Equal(rule.DefaultSeverity == DiagnosticSeverity.Warning, targets.Contains(rule.Id));
+            Assert.Equal(DiagnosticSeverity.Error, rule.DefaultSeverity);
             Assert.Matches(
                 @"(?s)\*\*Cause\..*\*\*Fix\..*\*\*When to suppress it\.",
                 Assert.Single(sections, text => text.StartsWith(rule.Id, StringComparison.Ordinal)));

@@ -10,7 +10,7 @@ public sealed class PackedAnalyzerSpecs : IDisposable
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.Nightly)]
-    public async Task Mistakes_get_warnings_with_a_remedy_which_fail_the_build_only_on_request()
+    public async Task Mistakes_fail_the_build_with_a_remedy_unless_a_pragma_excuses_them()
     {
         await _folder.Pack("Raft.Actors");
         await _folder.Write("program.csproj", """
@@ -18,8 +18,6 @@ public sealed class PackedAnalyzerSpecs : IDisposable
               <PropertyGroup>
                 <TargetFramework>net10.0</TargetFramework>
                 <RestorePackagesPath>obj/packages</RestorePackagesPath>
-                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
-                <WarningsNotAsErrors>NU1603</WarningsNotAsErrors>
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
               <ItemGroup><PackageReference Include="RaftAkka.Actors" Version="*" /></ItemGroup>
@@ -37,19 +35,18 @@ public sealed class PackedAnalyzerSpecs : IDisposable
                 public Library() : base([]) => Command((Lend _) =>
                 {
                     State = State.SetItem(Guid.NewGuid(), new());
+            #pragma warning disable RAFT009
                     StartTimerAt("due", Context.UtcNow.Date, new Lend());
                 });
             }
             """);
         await _folder.Dotnet("restore");
 
-        var output = await _folder.Dotnet("build", "--no-restore", "-tl:off", "-warnaserror");
-        var strict = await Assert.ThrowsAnyAsync<Exception>(
-            () => _folder.Dotnet("build", "--no-incremental", "-tl:off", "-p:RaftWarningsAsErrors=true"));
+        var output = (await Assert.ThrowsAnyAsync<Exception>(
+            () => _folder.Dotnet("build", "--no-restore", "-tl:off"))).Message;
 
-        Assert.Contains("warning RAFT001: DateTime.UtcNow differs from node to node. Use Context.UtcNow", output);
-        Assert.Contains("warning RAFT003: Guid.NewGuid differs from node to node. Use Context.NewGuid()", output);
-        Assert.Contains("error RAFT001", strict.Message);
-        Assert.Contains("error RAFT009", strict.Message);
+        Assert.Contains("error RAFT001: DateTime.UtcNow differs from node to node. Use Context.UtcNow", output);
+        Assert.Contains("error RAFT003: Guid.NewGuid differs from node to node. Use Context.NewGuid()", output);
+        Assert.DoesNotContain("RAFT009", output);
     }
 }
