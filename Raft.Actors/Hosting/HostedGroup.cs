@@ -130,25 +130,20 @@ internal sealed class HostedGroup(
         }
     }
 
-    /// <summary>Refuses unknown keys. A program that has run with them gets a warning, and they stay unused.</summary>
+    /// <summary>Refuses the settings that would have no effect.</summary>
     private void CheckKeys(ActorSystem system)
     {
-        foreach (var (key, problem) in SettingsSection.UnknownIn(options.Hocon))
-        {
-            if (options.Section is not null)
-                throw new RaftConfigException(key, "…", problem);
-            system.Log.Warning("Group {0} ignores {1} in the option Hocon: {2}", name, key, problem);
-        }
-
+        if (SettingsSection.UnknownIn(options.Hocon).FirstOrDefault() is ({ } key, var problem))
+            throw new RaftConfigException(key, "…", problem);
         if (options.Section is not null || services(system).GetService<IConfiguration>() is not { } all)
             return;
         var complete = (Neighbours ?? []).Select(one => one.Section?.Path).OfType<string>().ToList();
         if (SettingsSection.Dropped(all, options, complete).ToList() is [_, ..] dropped)
-            system.Log.Warning(
-                "Group {0} runs WITHOUT these settings, because Bind drops them: {1}. To use them, pass the section "
-                + "itself: WithRaftGroup(name, configuration.GetSection(…)). In a running cluster, first remove a "
-                + "clusterId, and add a secret with secret:required = false on all nodes",
-                name, string.Join(", ", dropped));
+            throw new RaftConfigException(
+                string.Join(", ", dropped), "…",
+                $"group {name} would run without this, because Bind drops it. Pass the section itself: "
+                + "WithRaftGroup(name, configuration.GetSection(…)). In a running cluster, first remove a clusterId, "
+                + "and add a secret with secret:required = false on all nodes");
     }
 
     private void CheckPort(ActorSystem system)

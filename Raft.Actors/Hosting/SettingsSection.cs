@@ -59,7 +59,8 @@ internal sealed class SettingsSection
     }
 
     /// <summary>
-    /// The keys that <c>Bind</c> has dropped. It does not tell them, so this looks for the section of the node.
+    /// The settings that <c>Bind</c> has dropped. It does not tell them, so this looks for the section of the node. A
+    /// key that is not even nearly ours belongs to the application.
     /// </summary>
     /// <param name="all">The host's configuration.</param>
     /// <param name="options">The options after <c>Bind</c>.</param>
@@ -70,6 +71,8 @@ internal sealed class SettingsSection
         .SelectMany(section => IsSourceOf(section, options)
             ? section.GetChildren()
                 .Where(key => !Bound.Contains(key.Key, StringComparer.OrdinalIgnoreCase) && !IsSourceOf(key, options))
+                .Where(key => Spelling.Nearest(
+                    Plain(key.Key), Reference.Value.GetValue("raft").GetObject().Items.Keys.Select(Plain)) is not null)
                 .Select(key => key.Path)
             : Dropped(section, options, complete));
 

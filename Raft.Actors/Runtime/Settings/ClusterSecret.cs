@@ -71,19 +71,26 @@ public sealed class ClusterSecret
 
     private static byte[]? Read(Config raft, string fileKey, string? textKey)
     {
-        var file = raft.GetString(fileKey, "");
-        var text = textKey is null ? "" : raft.GetString(textKey, "");
+        var file = raft.GetString(fileKey) ?? "";
+        var text = textKey is null ? "" : raft.GetString(textKey) ?? "";
         if (file.Length > 0 && text.Length > 0)
             throw new RaftConfigException(
                 $"raft.{textKey}", "(hidden)", $"raft.{fileKey} is set too: remove one of them");
         if (file.Length == 0 && text.Length == 0)
-            return null;
+            return textKey is null ? null : RefuseEmpty(raft, fileKey, textKey);
         var (key, shown) = file.Length > 0 ? (fileKey, file) : (textKey!, "(hidden)");
         var secret = file.Length > 0 ? FromFile(key, file) : Encoding.UTF8.GetBytes(text);
         return secret.Length >= MinBytes
             ? secret
             : throw new RaftConfigException($"raft.{key}", shown, $"a secret has {MinBytes} bytes or more");
     }
+
+    /// <summary>An empty value usually comes from a variable that is not set.</summary>
+    private static byte[]? RefuseEmpty(Config raft, params string[] keys) =>
+        keys.FirstOrDefault(key => raft.GetString(key) is "") is { } empty
+            ? throw new RaftConfigException(
+                $"raft.{empty}", "\"\"", "is empty: give it a value, or delete the setting to run without a secret")
+            : null;
 
     private static byte[] FromFile(string key, string file)
     {

@@ -61,6 +61,7 @@ public sealed class SectionSpecs : IDisposable
     [InlineData("journal:connectionString=x", "raft:journal:connectionString", "dataFolder is set too")]
     [InlineData("data-folder=x", "raft:dataFolder", "is the same setting")]
     [InlineData("hocon=raft.secrets.text = 0123456789abcdef", "raft.secrets.text", "did you mean raft.secret.text?")]
+    [InlineData("secret:text=", "raft.secret.text", "is empty")]
     [InlineData("leaseReads=maybe", "raft.lease-reads", "must be on or off")]
     public async Task A_wrong_key_fails_the_start(string setting, string key, string problem)
     {
@@ -74,21 +75,16 @@ public sealed class SectionSpecs : IDisposable
     }
 
     [Fact]
-    public async Task Bind_still_drops_keys_and_the_log_names_them()
+    public async Task A_setting_that_Bind_drops_fails_the_start_but_a_key_of_the_application_does_not()
     {
-        var warned = new TaskCompletionSource<string>();
         using var host = Build(
-            (akka, all) => akka
-                .WithActors((system, _) => system.EventStream.Subscribe(
-                    system.ActorOf(Props.Create(() => new Warnings(warned))), typeof(Akka.Event.Warning)))
-                .WithRaftGroup<Bank>("bank", options => all.Bind("raft", options)),
-            "secret:text=0123456789abcdef", "clusterId=orders");
+            (akka, all) => akka.WithRaftGroup<Bank>("bank", options => all.Bind("raft", options)),
+            "secret:text=0123456789abcdef", "clusterId=orders", "greeting=hello");
 
-        await host.StartAsync();
+        var wrong = await Assert.ThrowsAsync<RaftConfigException>(() => host.StartAsync());
 
-        Assert.Equal(("raft", null), (Group(host, "bank").Settings.ClusterId, Group(host, "bank").Settings.Secret));
-        Assert.Contains("drops them: raft:clusterId, raft:secret.", await warned.Task.WaitAsync(MaxWait));
-        await host.StopAsync();
+        Assert.Equal("raft:clusterId, raft:secret", wrong.Key);
+        Assert.Contains("GetSection", wrong.Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -181,10 +177,5 @@ public sealed class SectionSpecs : IDisposable
         builder.Configuration.AddCommandLine([.. all.Select(setting => $"--raft:{setting}")]);
         builder.Services.AddLogging().AddAkka("shop", akka => add(akka, builder.Configuration));
         return builder.Build();
-    }
-
-    private sealed class Warnings(TaskCompletionSource<string> first) : UntypedActor
-    {
-        protected override void OnReceive(object message) => first.TrySetResult($"{message}");
     }
 }

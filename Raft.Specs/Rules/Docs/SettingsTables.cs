@@ -26,6 +26,7 @@ internal static partial class SettingsTables
     {
         "on" => "true",
         "off" => "false",
+        "null" => "null",
         var text when text[0] is '"' or '{' || double.TryParse(text, CultureInfo.InvariantCulture, out _) => text,
         var text => $"\"{text}\"",
     };

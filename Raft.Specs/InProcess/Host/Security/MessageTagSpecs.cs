@@ -14,6 +14,7 @@ namespace Raft.Specs.InProcess.Host.Security;
 public sealed class MessageTagSpecs : IDisposable
 {
     private const string Ours = "raft.secret.text = \"correct horse battery\"";
+    private const string IsEmpty = "is empty: give it a value, or delete the setting to run without a secret";
     private const string Theirs = "raft.secret.text = \"staple correct horse\"";
 
     private readonly TempFolder _folder = TempFolder.Create("secret");
@@ -111,6 +112,8 @@ public sealed class MessageTagSpecs : IDisposable
 
     [Theory]
     [InlineData("raft.secret.text = \"too short\"", "raft.secret.text", "(hidden)", "a secret has 16 bytes or more")]
+    [InlineData("raft.secret.text = \"\"", "raft.secret.text", "\"\"", IsEmpty)]
+    [InlineData("raft.secret.file = \"\"", "raft.secret.file", "\"\"", IsEmpty)]
     [InlineData("raft.secret.file = nowhere", "raft.secret.file", "nowhere", "there is no such file")]
     [InlineData(
         "raft.secret.also-accept-file = nowhere", "raft.secret.also-accept-file", "nowhere", "there is no such file")]
