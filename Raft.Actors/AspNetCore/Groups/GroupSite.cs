@@ -41,8 +41,6 @@ internal sealed class GroupSite(RaftGroup group, RaftClient client, bool isAdmin
     public HandlerHost? Machine => CoreOf(group);
 
     // Behind a load balancer, no earlier request can have made sure that this node is up to date.
-    public override ReadConsistency BackupConsistency => ReadConsistency.Linearizable;
-
     public override NodeFeed Feed
     {
         get

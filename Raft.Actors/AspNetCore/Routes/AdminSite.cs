@@ -14,9 +14,6 @@ internal abstract class AdminSite(IRunningNode node, RequestReader requests)
 
     public RequestReader Requests => requests;
 
-    /// <summary>How fresh a backup is if its request does not say.</summary>
-    public abstract ReadConsistency BackupConsistency { get; }
-
     /// <summary>The node's events.</summary>
     public abstract NodeFeed Feed { get; }
 

@@ -83,7 +83,7 @@ internal sealed class InspectionApi(AdminSite site)
     public async Task Backup(HttpContext context)
     {
         if (await site.Requests.Timeout(context, "consistency", "maxStaleness") is not { } timeout
-            || await RequestReader.Freshness(context, site.BackupConsistency) is not { } freshness)
+            || await RequestReader.Freshness(context) is not { } freshness)
             return;
         context.Response.ContentType = "application/octet-stream";
         if (RequestReader.Target(context).IsHead)

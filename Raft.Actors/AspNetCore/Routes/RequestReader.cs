@@ -76,15 +76,13 @@ internal class RequestReader(TimeSpan defaultTimeout, TimeSpan maxTimeout)
     }
 
     /// <summary>How fresh the answer must be, from <c>consistency</c> and <c>maxStaleness</c>.</summary>
-    public static ValueTask<Freshness?> Freshness(
-        HttpContext context, ReadConsistency usual = ReadConsistency.Linearizable)
+    public static ValueTask<Freshness?> Freshness(HttpContext context)
     {
         if (Target(context).IsPlain)
-            return new(new Freshness(usual));
+            return new(new Freshness(ReadConsistency.Linearizable));
         ReadConsistency? consistency = Target(context)["consistency"] switch
         {
-            null => usual,
-            "linearizable" => ReadConsistency.Linearizable,
+            null or "linearizable" => ReadConsistency.Linearizable,
             "lease" => ReadConsistency.Lease,
             "stale" => ReadConsistency.Stale,
             _ => null,

@@ -121,11 +121,11 @@ internal sealed class MaintenanceCalls(EtcdCalls calls, Func<long>? diskBytes) :
         var caller = EtcdCalls.CallerOf(context);
         var node = calls.Admin(context);
         caller.KeepOpen().Hold(AccessRequest.Admin);
-        if ((await calls.Service.Status(caller.Cancel))?.Serving.Has(Blockers.NotReplayed) != false
-            && await calls.Service.CatchUp(calls.Timeout(context), caller.Cancel) is not null)
+        if (await calls.Service.CatchUp(calls.Timeout(context), caller.Cancel) is { } behind)
             throw new RpcException(new(
                 StatusCode.FailedPrecondition,
-                $"{Serving.NotReplayed}. To keep all that it has, stop it and copy its data folder"));
+                $"The snapshot could lack acknowledged writes: {behind.TrimEnd('.')}. To save what this node has, "
+                + "use raft backup --consistency stale"));
         using var backup = await node.Backup(MaxBackupTime, caller.Cancel);
         await using var blocks = new SnapshotBlocks(responseStream);
         await backup.WriteTo(blocks, blocks.Begin, caller.Cancel);

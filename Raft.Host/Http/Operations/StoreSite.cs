@@ -24,8 +24,6 @@ internal sealed class StoreSite(
     // A byte of a command becomes a character, and then up to six bytes of JSON in a buffer that doubles.
     private const int TextsOfAnEntry = 14;
 
-    public override ReadConsistency BackupConsistency => ReadConsistency.Stale;
-
     public override NodeFeed Feed => monitor!.Feed;
 
     public void Map(IEndpointRouteBuilder routes)

@@ -225,6 +225,16 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
         Assert.Equal(7, Raft.Actors.Client.Backup.Open(new MemoryStream(answer.Body)).Index);
     }
 
+    [Fact]
+    public async Task A_node_that_is_cut_off_gives_its_own_copy_only_on_request()
+    {
+        HoldsUpTo(7);
+        Operations.Behind = "no leader is known";
+
+        Assert.Equal(503, (await Get("/v1/backup")).Status);
+        Assert.Equal(200, (await Get("/v1/backup?consistency=stale")).Status);
+    }
+
     private void HoldsUpTo(int index) => Operations.Image = new LedgerSnapshot(
         new NodeBootstrapped("raft-demo", new NodeId("node-2"), 5, Members), 3, null,
         new SnapshotHeader(index, 3, 0, Members, 0, 0), [], default);

@@ -34,12 +34,12 @@ public sealed class SnapshotSpecs
     }
 
     [Fact]
-    public async Task Without_a_leader_only_a_node_that_has_applied_its_log_writes_one()
+    public async Task A_node_without_a_leader_writes_none()
     {
-        var refusal = await Assert.ThrowsAsync<RpcException>(() => Save(Blockers.NoLeader | Blockers.NotReplayed));
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => Save(Blockers.NoLeader));
 
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);        // etcdctl does not retry this one
-        Assert.NotEmpty(await Save(Blockers.NoLeader));
+        Assert.Contains("--consistency stale", refusal.Status.Detail);
     }
 
     private static async Task<byte[]> Save(Blockers? blockers = null)
