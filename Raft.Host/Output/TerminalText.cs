@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Raft.Actors.Protocol;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -13,15 +14,10 @@ namespace Raft.Host.Output;
 internal static partial class TerminalText
 {
     /// <summary>Escapes these characters. Line ends, tabs and the colours of an alarm stay.</summary>
-    public static string Escape(string text) => ControlCharacters().Replace(text, Code);
+    public static string Escape(string text) => ControlCharacters().Replace(text, found => Plain(found.Value));
 
     /// <summary>Escapes all control characters, for a part of a line.</summary>
-    public static string Plain(string text) => AnyControlCharacter().Replace(text, Code);
-
-    private static string Code(Match found) => $"\\u{(int)found.Value[0]:x4}";
-
-    [GeneratedRegex(@"[\p{Cc}\u202a-\u202e\u2066-\u2069]")]
-    private static partial Regex AnyControlCharacter();
+    public static string Plain(string text) => PlainText.Of(text);
 
     [GeneratedRegex(@"(?!\x1b\[(?:1;31|0)m)[\p{Cc}\u202a-\u202e\u2066-\u2069-[\t\r\n]]|\r(?!\n)")]
     private static partial Regex ControlCharacters();

@@ -68,9 +68,9 @@ internal sealed class MachinePublisher(
         var (cause, _, timer, _) = MachineEntry.Read(ResultFrame.CauseOf(entry.Payload));
         if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
             _log.Warning(
-                "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}", timer,
-                setup.Group, failed.Index, cause == EntryCause.Timer ? "not tried again" : "tried again later",
-                failed.Reason);
+                "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}",
+                PlainText.Of($"{timer}"), setup.Group, failed.Index,
+                cause == EntryCause.Timer ? "not tried again" : "tried again later", PlainText.Of(failed.Reason));
     }
 
     /// <summary>A turn has ended.</summary>

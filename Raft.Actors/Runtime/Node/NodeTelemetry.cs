@@ -91,7 +91,8 @@ internal sealed class NodeTelemetry : TurnObserver
         if (_throttle.Allows(bug.GetType()))
             _log.Error(
                 bug, "A command of group {0} has failed and changed nothing: {1}. Correct the handler, or throw a "
-                + "CommandFailedException to reject a command on purpose", _setup.Group, reason.TrimEnd('.'));
+                + "CommandFailedException to reject a command on purpose",
+                _setup.Group, PlainText.Of(reason.TrimEnd('.')));
     }
 
     public override void Ends(Turn turn)

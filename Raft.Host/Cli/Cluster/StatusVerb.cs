@@ -58,7 +58,7 @@ internal sealed class StatusVerb : ClientVerb
             if (IsEmbedded && await ActivateVerb.Summary(cluster, view, cancel) is { } versions)
                 WriteError(line, $"state machine: {versions}");
             foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view), GivenAccess(line)))
-                WriteError(line, text);
+                WriteError(line, TerminalText.Escape(text));
             if (view.WhyNoLeader() is not { } why)
                 return ExitCode.Done;
             WriteError(line, why);
@@ -66,7 +66,7 @@ internal sealed class StatusVerb : ClientVerb
         }
 
         foreach (var text in ProblemLines.Of(view, NodesForCommands(line, view), GivenAccess(line)))
-            WriteError(line, text);
+            WriteError(line, TerminalText.Escape(text));
         return FailWithoutStatus(line, view.Nodes);
     }
 
@@ -88,7 +88,7 @@ internal sealed class StatusVerb : ClientVerb
         if (await VersionsOf(line, set, cluster, status, cancel) is { } versions)
             WriteError(line, $"state machine: {versions}");
         foreach (var text in SetLines.Problems(status, GivenNodes(line), GivenAccess(line)))
-            WriteError(line, text);
+            WriteError(line, TerminalText.Escape(text));
         return SetLines.CodeOf(status);
     }
 

@@ -62,6 +62,17 @@ public sealed class PendingWorkSpecs
         Assert.Single(cluster.Log, line => line.Contains("The command of the timer 'a'"));
     }
 
+    [Fact]
+    public void The_name_of_a_timer_cannot_forge_a_line_of_the_log()
+    {
+        using var cluster = DiaryCluster.Of(() => new Diary(_ => Buggy("bad")));
+        cluster.Send(new Later("a\nwarn: forged\e]0;", 1));
+
+        cluster.Pass(5);
+
+        Assert.Single(cluster.Log, line => line.Contains(@"the timer 'a\u000awarn: forged\u001b]0;'"));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
