@@ -153,7 +153,8 @@ public sealed class FailoverTableSpecs : IDisposable
     }
 
     private static Counter Of(MachineClient<Bank> bank) => new(
-        async () => (await bank.TrySend(new Deposit("ana", 1))).IsCommitted, () => bank.Read(new BalanceOf("ana")));
+        async () => (await bank.TrySend(new Deposit("ana", 1), default)).IsCommitted,
+        () => bank.Read(new BalanceOf("ana"), default));
 
     private static Counter Of(IActorRef bank) => new(
         async () => (await bank.Ask<TypedAnswer<long>>(new Deposit("ana", 1))).IsCommitted,
