@@ -91,19 +91,19 @@ internal sealed record StatusBody(
             })],
         status.Alarm(),
         autopilot)
-        {
-            Diverged = status.Divergence is { StopsServing: true } ? true : null,
-            Problem = status.Problem(group),
-            Hint = status.Founding?.Hint(),
-            History = status.History,
-            OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
-            Version = OwnVersion,
-            FeatureLevel = level,
-            ClusterFeatureLevel = status.Configuration.Level,
-            SizeBytes = status.StateBytes,
-            QuotaBytes = status.MaxStateBytes,
-            Alarms = AlarmBody.Of(status),
-        };
+    {
+        Diverged = status.Divergence is { StopsServing: true } ? true : null,
+        Problem = status.Problem(group),
+        Hint = status.Founding?.Hint(),
+        History = status.History,
+        OtherHistories = status.OtherHistories?.Select(node => node.Value).ToList(),
+        Version = OwnVersion,
+        FeatureLevel = level,
+        ClusterFeatureLevel = status.Configuration.Level,
+        SizeBytes = status.StateBytes,
+        QuotaBytes = status.MaxStateBytes,
+        Alarms = AlarmBody.Of(status),
+    };
 
     // After the + comes the commit.
     internal static string OwnVersion { get; } = typeof(StatusBody).Assembly
