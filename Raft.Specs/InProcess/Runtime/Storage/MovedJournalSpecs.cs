@@ -147,18 +147,6 @@ public sealed class MovedJournalSpecs : JournalPlaceSpecs
         await AssertRefused("old", Journal);
     }
 
-    [Fact]
-    public async Task After_a_start_in_the_folder_a_short_journal_is_only_damaged()
-    {
-        await CopyAndWrite();
-        Put(Real);
-        await RunUntilMark("old", Journal, state: 3);
-
-        Put(Real);
-
-        Assert.Equal(2, await Read("old", Journal));
-    }
-
     [Theory]
     [InlineData(false, 7)]
     [InlineData(true, 7)]

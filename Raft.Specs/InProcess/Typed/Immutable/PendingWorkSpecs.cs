@@ -65,7 +65,7 @@ public sealed class PendingWorkSpecs
     [Fact]
     public void The_name_of_a_timer_cannot_forge_a_line_of_the_log()
     {
-        using var cluster = DiaryCluster.Of(() => new Diary(_ => Buggy("bad")));
+        using var cluster = DiaryCluster.Of(() => new Diary(text => Buggy(text.StartsWith('a') ? "bad" : "")));
         cluster.Send(new Later("a\nwarn: forged\e]0;", 1));
 
         cluster.Pass(5);
