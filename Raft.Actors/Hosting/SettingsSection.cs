@@ -128,7 +128,7 @@ internal sealed class SettingsSection
     private void Visit(IConfigurationSection key, string path, HoconValue? known)
     {
         var hasChildren = key.GetChildren().Any();
-        if (known is not null && known.IsObject() && !string.IsNullOrEmpty(key.Value))
+        if (known is not null && known.IsObject() && (path == "secret" ? key.Value is not null : key.Value is [_, ..]))
             throw Bad(key, path == "members"
                 ? "must have a key for each node, with its address: \"node-1\": \"10.0.0.1:9101\""
                 : $"is a section with {string.Join(", ", known.GetObject().Items.Keys.Select(Written))}");

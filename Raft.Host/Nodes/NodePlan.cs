@@ -132,7 +132,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
     // A path in a file is relative to that file, not to the folder in which the node is started.
     private static Config Beside(ConfigSource source, Config config)
     {
-        var paths = NodeSecurity.Paths.Where(key => config.GetString(key, "").Length > 0)
+        var paths = NodeSecurity.Paths.Where(key => config.GetString(key) is { Length: > 0 })
             .Select(key => $"{key} = {Text(source.PathOf(key, config.GetString(key)))}");
         return ConfigurationFactory.ParseString(string.Join('\n', paths)).WithFallback(config);
     }

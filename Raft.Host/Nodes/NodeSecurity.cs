@@ -125,7 +125,7 @@ internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerCertificates? 
     {
         foreach (var key in Secrets)
         {
-            if (TextFile.WarningIfOpen(config.GetString(key, ""), key) is { } open
+            if (TextFile.WarningIfOpen(config.GetString(key) ?? "", key) is { } open
                 && (key != TokenFile.Key || Tokens.File!.IsReadable))
                 yield return open;
         }

@@ -61,6 +61,7 @@ public sealed class SectionSpecs : IDisposable
     [InlineData("journal:connectionString=x", "raft:journal:connectionString", "dataFolder is set too")]
     [InlineData("data-folder=x", "raft:dataFolder", "is the same setting")]
     [InlineData("hocon=raft.secrets.text = 0123456789abcdef", "raft.secrets.text", "did you mean raft.secret.text?")]
+    [InlineData("secret=", "raft:secret", "is a section with file, text")]
     [InlineData("secret:text=", "raft.secret.text", "is empty")]
     [InlineData("leaseReads=maybe", "raft.lease-reads", "must be on or off")]
     public async Task A_wrong_key_fails_the_start(string setting, string key, string problem)
