@@ -27,7 +27,7 @@ internal static class TableReports
         .Take(MaxSymptoms)
         .Select(job => job.Kind switch
         {
-            JobKind.Fill or JobKind.Unfilled => UnfinishedFills.SymptomOf(job),
+            JobKind.Fill => UnfinishedFills.SymptomOf(job),
             _ when job.AwaitsFill => UnfinishedFills.SymptomOf(job),
             JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it is not in use."),
             _ => Stuck(job, $"The {job} cannot continue."),
@@ -50,7 +50,7 @@ internal static class TableReports
                    ? Show(index.Name, "building", build)
                    : new(index.Name, "ready", null, []))
            let work = tables.Jobs.Where(job => job.Id == table.Id
-                   || (job.Kind == JobKind.Unfilled && TableCatalog.IsWithin(job.Subject, table.Name)))
+                   || (job.Kind == JobKind.Fill && TableCatalog.IsWithin(job.Subject, table.Name)))
                .Select(job => Show($"{job}", "running", job)).Concat(Waiting(tables, release, table))
            let shape = tables.Catalog.Root.Find(table.Name)!
            select new TableSummary(
@@ -79,5 +79,5 @@ internal static class TableReports
 
     private static TableWork Show(string name, string state, TableJob job) =>
         new(name, job.AwaitsFill ? "waiting" : job.IsStuck ? "failed" : state,
-            job.Kind == JobKind.Unfilled ? null : job.RowsDone, [.. job.Problems]);
+            job.Kind == JobKind.Fill ? null : job.RowsDone, [.. job.Problems]);
 }

@@ -8,7 +8,7 @@ internal enum JobKind : byte
 {
     Build = 0,
 
-    /// <summary>A fill of version 0.8.0 or earlier. The next entry makes it <see cref="Unfilled"/>.</summary>
+    /// <summary>A fill of version 0.8.0 or earlier. It never runs: see <see cref="UnfinishedFills"/>.</summary>
     Fill = 1,
     EraseValues = 2,
     EraseTable = 3,
@@ -16,9 +16,6 @@ internal enum JobKind : byte
 
     /// <summary>The migrations of a version. It comes right after the builds.</summary>
     Copy = 5,
-
-    /// <summary>No work, but the reminder of a fill that has not reached all rows.</summary>
-    Unfilled = 6,
 }
 
 /// <summary>
@@ -55,7 +52,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public bool Grows => Kind is JobKind.Build or JobKind.Copy;
 
     /// <summary>Whether an activation has begun it, whose version is complete only when it has ended.</summary>
-    public bool IsStep => Kind is JobKind.Fill or JobKind.Copy;
+    public bool IsStep => Kind == JobKind.Copy;
 
     /// <summary>For a copy that has begun: where it writes. Otherwise null.</summary>
     public CopyPlace? Place { get; init; }
@@ -107,7 +104,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public override string ToString() => Kind switch
     {
         JobKind.Build => $"build of {Subject}",
-        JobKind.Fill or JobKind.Unfilled => $"fill of {Subject}",
+        JobKind.Fill => $"fill of {Subject}",
         JobKind.Copy => $"migration of {Subject} to version {Version}",
         JobKind.EraseValues => $"erasure of dropped values in {Subject}",
         _ => $"erasure of {Subject}",

@@ -5,22 +5,23 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Data of versions 0.7.0 and 0.8.0 can have a fill, which computed a property in place. No release has its function,
-/// so a leader ends it and leaves a reminder among the jobs. Nothing shows whether a later migration has computed the
-/// values, so the reminder goes only with a drop of its property, or at an operator's request. Until then, no step may
-/// copy the missing values elsewhere, or erase what they are computed from.
+/// so a leader stops it for ever, and its job remains as a reminder. Nothing shows whether a later migration has
+/// computed the values, so the job goes only with a drop of its property, or at an operator's request. Until then, no
+/// step may copy the missing values elsewhere, or erase what they are computed from.
 /// </summary>
 /// <remarks>
-/// A node of 0.8.0 takes the reminder for a job that is stuck for ever, so it reports the same problem and never runs
-/// it. It must not resume the fill, which has missed the rows that were added meanwhile.
+/// A leader of 0.8.0 sees a fill that is stuck for ever, so it runs neither that nor a migration behind it. It must not
+/// resume the fill, which has missed the rows that were added meanwhile.
 /// </remarks>
 internal static class UnfinishedFills
 {
     private const string Accepting = "raft tables --accept-fill";
+    private const string Ended = "a leader without Fill has ended this fill before its last row";
 
     /// <summary>This comes first in each entry, so that no other job and no handler meets a fill.</summary>
     public static void End(TableTransaction tables)
     {
-        var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill).Count();
+        var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill || job.Problems is [Ended]).Count();
         if (first == tables.Jobs.Length)
             return;
         tables.SetJobs(tables.Jobs.Select((job, at) => job.Kind switch
@@ -36,7 +37,7 @@ internal static class UnfinishedFills
     /// <exception cref="CommandFailedException">Another step would be activated.</exception>
     public static void Check(TableTransaction tables, ImmutableArray<TableStep> steps)
     {
-        var open = tables.Jobs.Where(job => job.Kind == JobKind.Unfilled).Select(job => job.Subject).ToList();
+        var open = tables.Jobs.Where(job => job.Kind == JobKind.Fill).Select(job => job.Subject).ToList();
         if (open is [var first, ..]
             && steps.FirstOrDefault(step => !open.Exists(path => TableCatalog.IsWithin(path, step.Path))) is { } other)
             throw new CommandFailedException(
@@ -48,8 +49,8 @@ internal static class UnfinishedFills
     public static void Forget(TableTransaction tables, IEnumerable<string> paths)
     {
         var kept = tables.Jobs.RemoveAll(
-            job => job.Kind == JobKind.Unfilled && paths.Any(path => TableCatalog.IsWithin(job.Subject, path)));
-        var isOpen = kept.Any(job => job.Kind == JobKind.Unfilled);
+            job => job.Kind == JobKind.Fill && paths.Any(path => TableCatalog.IsWithin(job.Subject, path)));
+        var isOpen = kept.Any(job => job.Kind == JobKind.Fill);
         tables.SetJobs(kept.Select(job => job.AwaitsFill && !isOpen ? job with { RetryMs = 0 } : job));
     }
 
@@ -58,7 +59,7 @@ internal static class UnfinishedFills
     public static string Accept(TableTransaction tables, string path)
     {
         var catalog = tables.Catalog;
-        if (!tables.Jobs.Any(job => job.Kind == JobKind.Unfilled && job.Subject == path)
+        if (!tables.Jobs.Any(job => job.Kind == JobKind.Fill && job.Subject == path)
             && !catalog.Steps.Any(step => step.Kind == StepKind.Fill && step.Path == path)
             && (catalog.Root.Find(path) is not null || !catalog.Root.WithPaths().Any(part => part.Path == path)))
             throw new CommandFailedException($"there is no property {path}");
@@ -66,7 +67,7 @@ internal static class UnfinishedFills
         return $"{path} is accepted as it is";
     }
 
-    /// <summary>The problem of a fill, of its reminder, or of a migration that waits behind one.</summary>
+    /// <summary>The problem of a fill, or of a migration that waits behind one.</summary>
     public static Symptom SymptomOf(TableJob job) => job.AwaitsFill
         ? new(ProblemCode.FillFailing, null, $"The {job} waits, because it may read the values of an unfinished fill.")
         {
@@ -81,9 +82,9 @@ internal static class UnfinishedFills
         };
 
     /// <summary>It has no table's id, because it must outlive the switch of a migration.</summary>
-    private static TableJob ReminderOf(TableJob fill) => new(JobKind.Unfilled, Id: 0, fill.Subject, fill.Version)
+    private static TableJob ReminderOf(TableJob fill) => new(JobKind.Fill, Id: 0, fill.Subject, fill.Version)
     {
         RetryMs = TableJob.Never,
-        Problems = ["a leader without Fill has ended this fill before its last row"],
+        Problems = [Ended],
     };
 }

@@ -167,8 +167,7 @@ internal sealed class TableExport : IDisposable
                     counts[row.Number] = new CompactReader(row.Value).Number();
                     break;
                 case MetaKind.Jobs:
-                    foreach (var fill in TableJob.ReadAll(row.Value)
-                        .Where(job => job.Kind is JobKind.Fill or JobKind.Unfilled))
+                    foreach (var fill in TableJob.ReadAll(row.Value).Where(job => job.Kind == JobKind.Fill))
                         _report($"the {fill} is not complete in {shard.Name}, so some rows lack their value");
                     break;
             }
