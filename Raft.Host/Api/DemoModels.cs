@@ -7,7 +7,9 @@ namespace Raft.Host.Api;
 /// <param name="Isolated">The nodes that are cut off from all others.</param>
 /// <param name="Slow">How many times slower the clock is.</param>
 /// <param name="Side">The nodes on one side of a split network; empty for one network.</param>
-internal sealed record DemoConditions(IReadOnlyList<string> Isolated, double Slow, IReadOnlyList<string>? Side = null);
+/// <param name="IsHeld">Whether all messages wait.</param>
+internal sealed record DemoConditions(
+    IReadOnlyList<string> Isolated, double Slow, IReadOnlyList<string>? Side = null, bool IsHeld = false);
 
 /// <summary>The state of the demo's processes.</summary>
 /// <param name="Nodes">The processes.</param>

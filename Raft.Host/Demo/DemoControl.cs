@@ -24,20 +24,22 @@ internal sealed class DemoControl : IAsyncDisposable
     /// <summary>In place of a node's name: the leader.</summary>
     public const string Leader = "leader";
 
-    /// <summary>In place of a node's name, to heal the whole network.</summary>
+    /// <summary>In place of a node's name, to heal the whole network or to time out every node.</summary>
     public const string All = "all";
 
     private const int LongestOrder = 1024;
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
+
+    // A node on a busy machine may need seconds for its first order.
+    private static readonly TimeSpan OrderTimeout = TimeSpan.FromSeconds(10);
 
     // An open page asks for the state every two seconds.
     private static readonly TimeSpan SlowWithoutPage = TimeSpan.FromSeconds(60);
 
     private readonly IReadOnlyList<DemoNode> _nodes;
     private readonly HashSet<string> _origins;
-    private readonly HttpClient _http = new(new EarlyResets(new())) { Timeout = RequestTimeout };
+    private readonly HttpClient _http = new(new EarlyResets(new())) { Timeout = OrderTimeout };
     private readonly SemaphoreSlim _orders = new(1);
     private readonly CancellationTokenSource _ending = new();
     private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);
@@ -56,6 +58,8 @@ internal sealed class DemoControl : IAsyncDisposable
         _app.UseRouting();
         _app.MapGet("/state", Answer);
         _app.MapPost("/nodes/{node}/{action}", Order);
+        _app.MapPost($"/nodes/{All}/heal", HealAll);
+        _app.MapPost($"/nodes/{All}/timeout", TimeOutAll);
         _app.MapPost("/slow/{factor}", SlowDown);
         _app.MapPost("/split/{nodes?}", Split);
     }
@@ -105,12 +109,6 @@ internal sealed class DemoControl : IAsyncDisposable
     private async Task Order(HttpContext context)
     {
         var name = (string)context.Request.RouteValues["node"]!;
-        if (name == All && context.Request.RouteValues["action"] is "heal")
-        {
-            await Change(_conditions with { Isolated = [], Side = [] });
-            await Answer(context);
-            return;
-        }
         if (name == Leader)
             name = await LeaderNow(context.RequestAborted);
         if (_nodes.FirstOrDefault(one => one.Name == name) is not { } node)
@@ -124,7 +122,7 @@ internal sealed class DemoControl : IAsyncDisposable
         try
         {
             isNeedless = (action, node) is ("start", { IsRunning: true }) or ("resume", { IsPaused: false });
-            if (!node.IsRunning && action is "kill" or "pause" or "resume")
+            if (!node.IsRunning && action is "kill" or "pause" or "resume" or "timeout")
             {
                 context.Response.StatusCode = StatusCodes.Status409Conflict;
                 return;
@@ -142,9 +140,28 @@ internal sealed class DemoControl : IAsyncDisposable
         await Answer(context, isNeedless ? null : node.Name);
     }
 
+    private async Task HealAll(HttpContext context)
+    {
+        await Change(_conditions with { Isolated = [], Side = [] });
+        await Answer(context);
+    }
+
+    /// <summary>
+    /// Causes a split vote. The messages wait meanwhile, so that each node votes for itself before another one asks it.
+    /// </summary>
+    private async Task TimeOutAll(HttpContext context)
+    {
+        await Change(_conditions with { IsHeld = true });
+        await Task.WhenAll(_nodes.Where(TakesOrders).Select(TimeOut));
+        await Change(_conditions with { IsHeld = false });
+        await Answer(context);
+    }
+
+    private static bool TakesOrders(DemoNode node) => node is { IsRunning: true, IsPaused: false };
+
     private async Task<string?> LeaderNow(CancellationToken cancel)
     {
-        using var client = new ClusterClient([.. _nodes.Select(node => node.Address)], RequestTimeout);
+        using var client = new ClusterClient([.. _nodes.Select(node => node.Address)], StatusTimeout);
         return (await client.GetStatus(cancel)).Select(view => view.Status)
             .Where(status => status?.Role == "leader").MaxBy(status => status!.Term)?.Node;
     }
@@ -171,7 +188,7 @@ internal sealed class DemoControl : IAsyncDisposable
                 node.Start(Access);
                 _ = SendConditions(node);
                 break;
-            case "timeout" when node.IsRunning:
+            case "timeout":
                 await TimeOut(node);
                 break;
             case "isolate":
@@ -219,7 +236,11 @@ internal sealed class DemoControl : IAsyncDisposable
     private async Task Change(DemoConditions conditions)
     {
         _conditions = conditions;
-        await Task.WhenAll(_nodes.Where(node => node.IsRunning && !node.IsPaused).Select(TrySendConditions));
+        await Task.WhenAll(_nodes.Where(TakesOrders).Select(async node =>
+        {
+            if (!await TrySendConditions(node))
+                _ = SendConditions(node);
+        }));
     }
 
     /// <summary>Makes the node's election timer expire now.</summary>
@@ -239,28 +260,26 @@ internal sealed class DemoControl : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends the conditions to a process that has just started, as soon as it listens.</summary>
+    /// <summary>Sends the conditions until the node has them: a process that starts does not listen yet.</summary>
     private async Task SendConditions(DemoNode node)
     {
-        for (var until = DateTime.UtcNow + StartTimeout; DateTime.UtcNow < until && !_ending.IsCancellationRequested;)
-        {
-            if (await TrySendConditions(node))
-                return;
+        while (!_ending.IsCancellationRequested && TakesOrders(node) && !await TrySendConditions(node))
             await Task.Delay(100);
-        }
     }
 
+    /// <summary>Returns whether the node has the latest conditions now.</summary>
     private async Task<bool> TrySendConditions(DemoNode node)
     {
+        var sent = _conditions;
         using var order = new HttpRequestMessage(HttpMethod.Put, new Uri(node.Address, "/v1/demo/network"))
         {
-            Content = JsonContent.Create(_conditions, FeedJson.Bodies.DemoConditions),
+            Content = JsonContent.Create(sent, FeedJson.Bodies.DemoConditions),
             Headers = { { DemoNetwork.TokenHeader, _token } },
         };
         try
         {
             using var answer = await _http.SendAsync(order, _ending.Token);
-            return answer.IsSuccessStatusCode;
+            return answer.IsSuccessStatusCode && sent == _conditions;
         }
         catch (Exception broken) when (broken is HttpRequestException or OperationCanceledException)
         {

@@ -110,22 +110,21 @@ internal sealed class DemoNetwork(string self, string token) : AspNetCore.IDemoN
                 return inner.At(address);
         }
 
-        public void Send(NodeId to, object message, IActorRef sender)
-        {
-            if (network.DelayMs is > 0 and var delay)
-                TimerThread.Shared.CreateTimer(
-                    _ => SendNow(to, message, sender), null, TimeSpan.FromMilliseconds(delay),
-                    Timeout.InfiniteTimeSpan);
-            else
-                SendNow(to, message, sender);
-        }
+        public void Send(NodeId to, object message, IActorRef sender) => Send(to, message, sender, network.DelayMs);
 
-        private void SendNow(NodeId to, object message, IActorRef sender)
+        private void Send(NodeId to, object message, IActorRef sender, double delayMs)
         {
-            if (network.Drops(to.Value))
-                return;
-            lock (_sending)
-                inner.Send(to, message, sender);
+            if (delayMs > 0 || network._conditions.IsHeld)
+            {
+                TimerThread.Shared.CreateTimer(
+                    _ => Send(to, message, sender, 0), null, TimeSpan.FromMilliseconds(Math.Max(delayMs, MessageMs)),
+                    Timeout.InfiniteTimeSpan);
+            }
+            else if (!network.Drops(to.Value))
+            {
+                lock (_sending)
+                    inner.Send(to, message, sender);
+            }
         }
     }
 }

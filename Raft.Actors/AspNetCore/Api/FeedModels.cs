@@ -66,9 +66,10 @@ internal sealed record FeedEntry(long Term, string What);
 /// <param name="Lost">Whether the demo drops it.</param>
 /// <param name="Role">The new role.</param>
 /// <param name="Leader">The new leader.</param>
+/// <param name="Reason">Why the node has started an election, or stepped down.</param>
 internal sealed record FeedNews(
     string Kind, long At, long Term, string? To = null, int? Entries = null, bool? Ok = null, double? DelayMs = null,
-    bool? Lost = null, string? Role = null, string? Leader = null);
+    bool? Lost = null, string? Role = null, string? Leader = null, string? Reason = null);
 
 /// <summary>The answer of <c>GET /v1/dashboard</c>: the nodes for the page.</summary>
 /// <param name="Node">The node that serves the page.</param>

@@ -30,9 +30,9 @@ export async function ask(url, options = {}) {
  * The same for the page's first request. While the token does not have the right to read, it asks the user for another
  * one.
  */
-export async function askWithToken(url) {
+export async function askWithToken(url, limitMs) {
   for (let why = "";;) {
-    const answer = await ask(url);
+    const answer = await ask(url, { signal: limitMs && AbortSignal.timeout(limitMs) });
     if (answer.status !== 401 && answer.status !== 403)
       return answer;
     why = token ? await answer.json().then(({ detail }) => detail, () => "The token was refused.") : why;

@@ -28,7 +28,8 @@ export class Actions {
       button.disabled = !demo;
     if (!demo)
       return;
-    const [running, paused, isolated] = [demo.running, demo.paused, demo.isolated].map((nodes) => nodes.has(this.name));
+    const [running, paused, isolated] = [demo.running, demo.faults.paused, demo.faults.isolated]
+      .map((nodes) => nodes.has(this.name));
     this.kill.disabled = !running;
     this.pause.disabled = !running || !demo.canPause;
     this.isolate.disabled = !running;

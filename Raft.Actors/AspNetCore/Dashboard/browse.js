@@ -1,7 +1,7 @@
 // A dialog that lists the keys with a prefix, page by page, and shows one key with its TTL and its history.
 
-import { brief, byId, count, el, setText } from "./dom.js";
-import { duration, fitsField, howMany, readHistory, readKey, readPage, shown, whyReadOnly } from "./keys.js";
+import { byId, count, el, setText } from "./dom.js";
+import { duration, fitsField, howMany, keyText, readHistory, readKey, readPage, shown, whyReadOnly } from "./keys.js";
 
 const PAGE = 100;
 const EARLIER = 10;
@@ -10,7 +10,7 @@ const IN_VIEW = 20_000;
 
 export class KeyBrowser {
   /**
-   * @param {() => {name: string, origin: string} | undefined} node a node that answers
+   * @param {() => import("./keys.js").Target | undefined} node a node that answers
    * @param {(item: object) => void} edit puts an item into the form
    */
   constructor(node, edit) {
@@ -57,7 +57,7 @@ export class KeyBrowser {
       setText(byId("found"), howMany(items.length, total, more) + (starts.length > 1 ? `, page ${starts.length}` : "")
         + (omitted ? `; ${count(omitted)} are not UTF-8` : ""));
       byId("found-items").replaceChildren(...items.map((item) => el("tr", {},
-        el("td", {}, el("button", { type: "button", class: "link", onclick: () => this.#show(item.key) }, brief(item.key, IN_TABLE))),
+        el("td", {}, el("button", { type: "button", class: "link", onclick: () => this.#show(item.key) }, keyText(item.key, IN_TABLE))),
         el("td", {}, shown(item, IN_TABLE / 2)), el("td", { class: "number" }, count(item.index)))));
     });
   }
@@ -68,12 +68,12 @@ export class KeyBrowser {
     return this.#try(async (node) => {
       const item = await readKey(node, key);
       if (!item)
-        throw new Error(`There is no key ${brief(key, IN_TABLE)}.`);
+        throw new Error(`There is no key ${keyText(key, IN_TABLE)}.`);
       const { earlier, isCompacted } = await readHistory(node, item, EARLIER);
       if (number !== this.reads)
         return;
       this.item = item;
-      setText(byId("detail-key"), key);
+      setText(byId("detail-key"), keyText(key, IN_VIEW));
       setText(byId("detail-value"), shown(item, IN_VIEW));
       byId("detail-facts").replaceChildren(...factsOf(item, earlier).map(([name, text]) => el("div", {}, el("dt", {}, name), el("dd", {}, text))));
       byId("history").replaceChildren(...earlier.map((one) =>

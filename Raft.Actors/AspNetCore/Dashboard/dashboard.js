@@ -8,12 +8,14 @@ import { Demo } from "./demo.js";
 import { byId, count, el, reducedMotion, setText } from "./dom.js";
 import { Feed } from "./feed.js";
 import { Health } from "./health.js";
-import { describe, keepPage } from "./keep.js";
+import { describe, keepPage, otherNodes } from "./keep.js";
+import { read, TIMEOUT_MS } from "./keys.js";
 import { Logs } from "./logs.js";
 import { Model } from "./model.js";
 import { Player } from "./player.js";
 import { notice } from "./problems.js";
 import { Ring } from "./ring.js";
+import { Session } from "./session.js";
 import { Store } from "./store.js";
 import { largestGroup, story } from "./story.js";
 import { Tape } from "./tape.js";
@@ -25,7 +27,7 @@ const CHART_MS = 1000;
 const MEMBERS_MS = 2000;
 
 async function start() {
-  const { node: self, nodes, demo: access, ...embedded } = await describe(() => askWithToken("v1/dashboard"));
+  const { node: self, nodes, demo: access, ...embedded } = await describe((limitMs) => askWithToken("v1/dashboard", limitMs));
   const group = embedded.group ? embedded : null;
   showTokenButton();
   if (!group)
@@ -33,8 +35,10 @@ async function start() {
   const names = Object.keys(nodes).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const origins = new Map(names.map((name) =>
     [name, group ? `nodes/${encodeURIComponent(name)}` : name === self ? location.origin : nodes[name]]));
-  const demo = access ? new Demo(access) : null;
-  reloadWhenNodesChange(new Page(self, names, origins, demo, group), listed(nodes));
+  const page = new Page(self, names, origins, access, group);
+  reloadWhenNodesChange(page, listed(nodes));
+  if (access)
+    reloadWhenDemoRestarts(page);
 }
 
 const listed = (nodes) => JSON.stringify(Object.entries(nodes).sort());
@@ -56,37 +60,60 @@ function reloadWhenNodesChange(page, shown) {
   }, MEMBERS_MS);
 }
 
+/** Another demo has another address, to which only a new page may connect. A replay is not interrupted. */
+async function reloadWhenDemoRestarts({ demo, player }) {
+  // A stored page has the policy of the demo that served it.
+  let isBlocked = false;
+  document.addEventListener("securitypolicyviolation", (event) => isBlocked ||= event.blockedURI.startsWith(demo.access.control));
+  for (;;) {
+    await new Promise((later) => setTimeout(later, MEMBERS_MS));
+    const now = demo.isLost && await read("v1/dashboard").catch(() => null);
+    if (now?.demo && (isBlocked || now.demo.token !== demo.access.token) && !player.model)
+      return location.reload();
+  }
+}
+
 class Page {
-  constructor(self, names, origins, demo, group) {
-    this.demo = demo;
+  constructor(self, names, origins, access, group) {
     this.group = group;
     this.origins = origins;
     this.live = new Model(names);
     this.tape = new Tape(names);
+    this.demo = access ? new Demo(access, (record) => this.#take(record)) : null;
     this.#build(this.live);
     this.timeline = new Timeline();
     this.graphs = group ? null : new Graphs();
     // Of the nodes that can reach each other, the node that served this page is the first.
-    const alive = () => largestGroup([...this.live.nodes.values()], demo)
-      .sort((a, b) => (b.name === self) - (a.name === self))
-      .map(({ name, state }) => ({ name, origin: origins.get(name), applied: state?.applied ?? 0 }));
-    this.store = group ? null : new Store(alive, (list) => this.#take({ t: Date.now(), ...list }), () => this.live.slow);
+    const alive = () => this.#connected.sort((a, b) => (b.name === self) - (a.name === self)).map((node) => this.#target(node));
+    const selected = () => this.selected && !this.player.model ? this.#target(this.live.nodes.get(this.selected.name)) : null;
+    const session = this.demo && new Session(() => this.live.leader && alive()[0]);
+    this.store = group ? null : new Store(alive, selected, session, (list) => this.#take({ t: Date.now(), ...list }));
     this.application = group ? new Application(group, this.live) : null;
     this.player = new Player(this.tape, () => this.#showModel(this.player.model));
     byId("kill-leader").addEventListener("click", () => {
       if (this.live.leader)
         this.demo.act(this.live.leader.name, "kill");
     });
-    if (demo)
-      new Tour(demo, this.live, origins);
+    this.tour = this.demo && new Tour(this.demo, this.live, origins, session);
     this.drawnAt = this.chartedAt = this.tickedAt = 0;
     this.feed = new Feed(origins, (record) => this.#take(record), group !== null);
-    this.health = group ? null : new Health(origins, this.live, (record) => this.#take(record), self, demo !== null);
+    this.health = group ? null : new Health(origins, this.live, (record) => this.#take(record), self, this.demo !== null);
     requestAnimationFrame((now) => this.#frame(now));
   }
 
   get #model() {
     return this.player.model ?? this.live;
+  }
+
+  get #connected() {
+    return largestGroup([...this.live.nodes.values()], this.live.faults);
+  }
+
+  /** @returns {import("./keys.js").Target} */
+  #target(node) {
+    const { name, state } = node;
+    const isCutOff = !this.#connected.includes(node);
+    return { name, origin: this.origins.get(name), applied: state?.applied ?? 0, timeoutMs: TIMEOUT_MS * this.live.slow, isCutOff };
   }
 
   #take(record) {
@@ -106,12 +133,13 @@ class Page {
     this.#select(null, act);
   }
 
-  /** Shows the buttons for a node below the ring, and marks its log. */
+  /** Shows the buttons for a node below the ring, and marks its log. The store sends its requests there. */
   #select(node, act) {
     this.selected = node ? new Actions(node, act ?? (() => {}), true) : null;
     this.ring.select(node);
     this.logs.select(node);
-    byId("selected").replaceChildren(...(node ? [el("b", {}, node), ...(act ? [this.selected.element] : [])] : []));
+    const hint = act ? [el("span", { class: "key" }, "Select a node to time it out, or to write at it.")] : [];
+    byId("selected").replaceChildren(...(node ? [el("b", {}, node), ...(act ? [this.selected.element] : [])] : hint));
   }
 
   /** Shows another model from now on: the recorded one, or the live one. */
@@ -133,22 +161,23 @@ class Page {
     this.live.advance(Date.now());
     this.player.tick(now);
     const model = this.#model;
-    // The state of the demo is the current one, and a recording shows an earlier one.
-    const demo = this.player.model ? null : this.demo;
     const messages = model.takeMessages();
     if (this.player.model)
       this.live.takeMessages();
     if (this.application?.showsRing ?? true) {
-      this.ring.launch(messages, model, demo);
+      this.ring.launch(messages, model);
       this.ring.tick(model.now, model);
     }
     if (now - this.drawnAt > DRAW_MS)
-      this.#draw(now, model, demo);
+      this.#draw(now, model);
   }
 
-  #draw(now, model, demo) {
+  #draw(now, model) {
     this.drawnAt = now;
-    this.ring.show(model, demo);
+    // Orders are for the current nodes, and a recording shows earlier ones.
+    const demo = this.player.model || this.demo?.isLost ? null : this.demo;
+    this.ring.show(model);
+    this.tour?.show();
     this.logs.show(model, demo);
     this.selected?.show(demo);
     this.health?.show(model);
@@ -160,7 +189,7 @@ class Page {
     setText(byId("fact-commit"), count(model.commit));
     const up = [...model.nodes.values()].filter((node) => node.link === "open").length;
     setText(byId("fact-up"), `${up} of ${model.nodes.size}`);
-    setText(byId("story"), story(model, demo, this.group ? null : this.origins));
+    setText(byId("story"), story(model, this.group ? null : this.origins));
     setText(byId("autopilot"), model.autopilot ? `Autopilot: ${model.autopilot}` : "");
     byId("autopilot").hidden = !model.autopilot;
     byId("kill-leader").disabled = !demo || !this.live.leader;
@@ -174,5 +203,7 @@ class Page {
 
 start().catch((error) => {
   setText(byId("story"), "");
-  byId("problems").replaceChildren(notice(`The dashboard cannot start: ${error.message}`));
+  const links = otherNodes().flatMap((href) => [" ", el("a", { href }, href)]);
+  const others = links.length > 0 ? [notice("Try another node:", ...links)] : [];
+  byId("problems").replaceChildren(notice(`The dashboard cannot start: ${error.message}`), ...others);
 });

@@ -1,19 +1,22 @@
 // The demo's remote control: kill, pause, restart and isolate nodes, split the network, and slow all nodes down.
 
-import { byId, setText, set } from "./dom.js";
+import { byId, setText } from "./dom.js";
+import { Faults } from "./faults.js";
 
 const POLL_MS = 2000;
+// The demo waits for its nodes, up to three times for one order.
+const ORDER_MS = 40_000;
+const REFUSAL_MS = 5000;
 
 export class Demo {
-  /** @param {{control: string, token: string}} access the demo's address and token */
-  constructor(access) {
-    this.access = access;
-    this.running = new Set();
-    this.paused = new Set();
-    this.isolated = new Set();
-    this.side = new Set();
-    this.canPause = false;
-    this.asked = this.pending = 0;
+  /**
+   * @param {{control: string, token: string}} access the demo's address and token
+   * @param {(record: import("./model.js").TapeRecord) => void} take gets the faults when they have changed
+   */
+  constructor(access, take) {
+    // isLost: the demo has ended, or another one has replaced it.
+    Object.assign(this, { access, take, running: new Set(), faults: new Faults(), canPause: false, isLost: false });
+    this.orders = Promise.resolve();
     byId("demo").hidden = false;
     byId("heal").addEventListener("click", () => this.heal());
     for (const choice of document.querySelectorAll("input[name=slow]"))
@@ -21,9 +24,9 @@ export class Demo {
     this.#poll();
   }
 
-  /** Sends an order for a node. */
+  /** Sends an order for a node, or for "all". Like all orders, it returns whether the demo has carried it out. */
   act(node, action) {
-    return this.#order("POST", `/nodes/${encodeURIComponent(node)}/${action}`);
+    return this.#order("POST", `/nodes/${encodeURIComponent(node)}/${action}`, node);
   }
 
   /** Connects all nodes again. */
@@ -41,48 +44,59 @@ export class Demo {
     return this.#order("POST", `/slow/${factor}`);
   }
 
+  /** Heals the network, and starts or resumes these nodes. */
+  async restore(nodes) {
+    if (!await this.heal())
+      return false;
+    const orders = [
+      ...nodes.filter((node) => !this.running.has(node)).map((node) => this.act(node, "start")),
+      ...nodes.filter((node) => this.faults.paused.has(node)).map((node) => this.act(node, "resume")),
+    ];
+    return (await Promise.all(orders)).every(Boolean);
+  }
+
   async #poll() {
-    // The answer to an order has a later state.
-    if (!document.hidden && this.pending === 0)
+    if (!document.hidden)
       await this.#order("GET", "/state");
     setTimeout(() => this.#poll(), POLL_MS);
   }
 
-  async #order(method, path) {
-    const note = byId("order");
-    const turn = ++this.asked;
-    this.pending++;
-    try {
-      const answer = await fetch(this.access.control + path, { method, headers: { "X-Demo-Token": this.access.token } });
-      if (!answer.ok)
-        throw new Error(`the demo refused with ${answer.status}`);
-      const state = await answer.json();
-      // An answer to an earlier request may have the state before the latest change.
-      if (turn === this.asked)
-        this.#take(state);
-      note.hidden = true;
-    } catch (error) {
-      note.hidden = false;
-      set(note, "class", "result bad");
-      setText(note, `The demo cannot be reached: ${error.message}`);
-    } finally {
-      this.pending--;
-    }
+  /** One at a time, so that the demo gets them in order, and the last answer has the latest state. */
+  #order(method, path, node) {
+    return this.orders = this.orders.then(async () => {
+      const answer = await fetch(this.access.control + path, {
+        method, headers: { "X-Demo-Token": this.access.token }, signal: AbortSignal.timeout(ORDER_MS),
+      }).catch(() => null);
+      const state = answer?.ok && await answer.json().catch(() => null);
+      this.isLost = !answer || answer.status === 403;
+      if (state)
+        this.#show(state);
+      else if (this.isLost)
+        this.#tell("The demo cannot be reached. This page reconnects when it runs again.", 0);
+      else
+        this.#tell(answer.status === 409 ? `${node} is down already.` : `The demo has refused with ${answer.status}.`, REFUSAL_MS);
+      byId("heal").disabled = this.isLost || this.faults.isConnected;
+      byId("speed").disabled = this.isLost;
+      return Boolean(state);
+    });
   }
 
-  /** Whether messages between two nodes are dropped. */
-  cuts(a, b) {
-    return this.isolated.has(a) || this.isolated.has(b) || this.side.has(a) !== this.side.has(b);
+  #tell(text, leastMs) {
+    this.toldUntil = Date.now() + leastMs;
+    byId("order").hidden = false;
+    setText(byId("order"), text);
   }
 
-  #take(state) {
-    const named = (holds) => new Set(state.nodes.filter(holds).map((node) => node.node));
-    this.running = named((node) => node.running);
-    this.paused = named((node) => node.paused);
-    this.isolated = named((node) => node.isolated);
-    this.side = new Set(state.side);
+  #show(state) {
+    const named = (holds) => state.nodes.filter(holds).map((node) => node.node);
+    const faults = { paused: named((node) => node.paused), isolated: named((node) => node.isolated), side: state.side };
+    if (JSON.stringify(faults) !== this.taken)
+      this.take({ t: Date.now(), faults });
+    this.taken = JSON.stringify(faults);
+    this.faults = new Faults(faults);
+    this.running = new Set(named((node) => node.running));
     this.canPause = state.canPause;
-    byId("heal").hidden = this.side.size === 0 && this.isolated.size === 0;
+    byId("order").hidden ||= Date.now() >= this.toldUntil;
     for (const choice of document.querySelectorAll("input[name=slow]"))
       choice.checked = Number(choice.value) === state.slow;
   }

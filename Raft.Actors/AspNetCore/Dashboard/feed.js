@@ -3,6 +3,8 @@
 import { ask, events } from "./access.js";
 
 const RETRY_MS = 1000;
+// A node sends an event at least every second.
+const SILENT_AFTER_MS = 2600;
 
 export class Feed {
   /**
@@ -11,7 +13,14 @@ export class Feed {
    * @param {boolean} isShared whether the page's own address has the events of all nodes, as in an application
    */
   constructor(origins, take, isShared) {
-    this.take = take;
+    const timers = new Map();
+    this.take = (record) => {
+      const { node, frame } = record;
+      clearTimeout(timers.get(node));
+      if (frame)
+        timers.set(node, setTimeout(() => take({ t: Date.now(), node, link: "silent" }), SILENT_AFTER_MS));
+      take(record);
+    };
     if (isShared)
       this.#listenToAll([...origins.keys()]);
     else

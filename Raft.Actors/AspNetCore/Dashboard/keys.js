@@ -5,16 +5,33 @@ import { brief, count } from "./dom.js";
 
 export const TIMEOUT_MS = 8000;
 
-/** The address of a key. */
-export const urlOf = (node, key) => `${node.origin}/v1/kv/${encodeURIComponent(key)}`;
+/**
+ * The time limit at a node that is cut off, by its slow clock. It ends before the others elect a leader, to which the
+ * node would send the request after a healing.
+ */
+export const CUT_OFF_TIMEOUT = "250ms";
+
+/**
+ * @typedef {{name: string, origin: string, applied: number, timeoutMs: number, isCutOff: boolean}} Target a node for
+ *   requests. Its timeoutMs is longer in slow motion.
+ */
+
+/** The address of a key, with parameters. */
+export function urlOf(node, key, ...parameters) {
+  const query = [...parameters, ...node.isCutOff ? [`timeout=${CUT_OFF_TIMEOUT}`] : []].join("&");
+  return `${node.origin}/v1/kv/${encodeURIComponent(key)}${query && "?"}${query}`;
+}
+
+/** The beginning of a key, with marks for the spaces that one would not see. */
+export const keyText = (key, most) => brief(key, most).replace(/^ +| +$| {2,}/g, (spaces) => "␣".repeat(spaces.length));
 
 /** Why there is no request for a key, or null. A browser removes dots from the path, and the web server refuses NUL. */
 export const keyProblem = (key) => key === "." || key === ".." ? `A browser cannot send the key ${key}.`
   : key.includes("\0") ? "A path cannot have a key with a NUL byte. Use a client of etcd for it." : null;
 
 /** The JSON of a response; null if there is no such key. Throws an error with the reason of any other refusal. */
-export async function read(url) {
-  const answer = await ask(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+export async function read(url, timeoutMs = TIMEOUT_MS) {
+  const answer = await ask(url, { signal: AbortSignal.timeout(timeoutMs) });
   const body = await answer.json();
   if (!answer.ok && answer.status !== 404)
     throw Object.assign(new Error(body.detail ?? `Refused with ${answer.status}.`), { status: answer.status });
@@ -22,14 +39,18 @@ export async function read(url) {
 }
 
 /** A key with its value and its details; null if there is none. */
-export async function readKey(node, key) {
+export async function readKey(node, key, ...parameters) {
   if (keyProblem(key))
     throw new Error(keyProblem(key));
-  const item = await read(urlOf(node, key));
-  const details = item && await read(`${urlOf(node, key)}?details`);
+  const item = await read(urlOf(node, key, ...parameters), node.timeoutMs);
+  const details = item && await read(urlOf(node, key, "details", ...parameters), node.timeoutMs);
   // If the key changes between the two reads, a write with the index of the value is refused.
   return item && { ...details, ...item };
 }
+
+/** Whether this node has a key. It asks no other node; false if it cannot tell. */
+export const hasKey = (node, key) => read(`${node.origin}/v1/kv?consistency=stale&prefix=${encodeURIComponent(key)}&limit=1`)
+  .then((page) => page.items[0]?.key === key).catch(() => false);
 
 /** A page of the keys with a prefix, as this node has them, and their number. */
 export async function readPage(node, prefix, after, limit) {
@@ -45,7 +66,7 @@ export async function readHistory(node, item, most) {
   const earlier = [];
   try {
     for (let last = item; earlier.length < most && last.index > 1;) {
-      last = await read(`${urlOf(node, item.key)}?revision=${last.index - 1}`);
+      last = await read(urlOf(node, item.key, `revision=${last.index - 1}`), node.timeoutMs);
       if (!last)
         break;
       earlier.push(last);

@@ -38,9 +38,9 @@ export class Logs {
       const row = this.rows.get(node.name);
       const alive = node.link === "open";
       const role = alive && node.state ? node.state.role : "dead";
-      const paused = demo?.paused.has(node.name) ?? false;
+      const paused = model.faults?.paused.has(node.name) ?? false;
       set(row.element, "class", `row ${role} ${paused ? "paused" : ""} ${this.selected === node.name ? "selected" : ""}`);
-      setText(row.role, paused ? "paused" : alive ? node.state ? model.roleOf(node) : "" : !demo && model.witness ? "not reached" : LINK_TEXT[node.link] ?? "…");
+      setText(row.role, paused ? "paused" : alive ? node.state ? model.roleOf(node) : "" : !model.faults && model.witness ? "not reached" : LINK_TEXT[node.link] ?? "…");
       this.#cells(row, node, first, fits);
       const { state } = node;
       setText(row.facts, state ? facts(state, row.picked) : "");

@@ -1,14 +1,18 @@
 // The state of the cluster at one moment. Only events change it, live or recorded ones, so a replay shows the same as
 // the live page.
 
+import { Faults } from "./faults.js";
+
 const MOST_EVENTS = 80;
 const SAMPLE_MS = 1000;
 const SAMPLES = 60;
-const SILENT_AFTER_MS = 2600;
 // A leader without a majority steps down much earlier.
 const SURE_MS = 4000;
 
-/** @typedef {{t: number, node?: string, frame?: object, link?: string, items?: object[], status?: object}} TapeRecord */
+/**
+ * @typedef {{t: number, node?: string, frame?: object, link?: string, items?: object[], status?: object, faults?: object}}
+ *   TapeRecord
+ */
 
 export class Model {
   /**
@@ -16,14 +20,18 @@ export class Model {
    * @param {boolean} simulated whether the events are from a simulation
    */
   constructor(names, simulated = false) {
-    // Simulated nodes run from the beginning, and send an event only after a change.
-    this.silence = simulated ? Infinity : SILENT_AFTER_MS;
+    // Simulated nodes run from the beginning.
     const link = simulated ? "open" : "connecting";
     this.nodes = new Map(names.map((name) => [name, {
-      name, link, since: 0, receivedAt: 0, state: null, status: null, timer: null,
+      name, link, since: 0, state: null, status: null, timer: null, reason: null,
       votes: new Map(), spans: [], leadsAt: 0, backAt: 0,
     }]));
-    this.list = { items: [], total: 0 };
+    // Null until a node has listed its keys.
+    this.list = null;
+    // Null without a demo.
+    this.faults = null;
+    // Whether its time stands still, as in a paused replay.
+    this.isStill = false;
     this.events = [];
     this.samples = [];
     this.messages = [];
@@ -37,6 +45,8 @@ export class Model {
     this.advance(record.t);
     if (record.items)
       this.list = { items: record.items, total: record.total, more: record.more };
+    if (record.faults)
+      this.#applyFaults(new Faults(record.faults));
     const node = this.nodes.get(record.node);
     if (!node)
       return;
@@ -58,10 +68,6 @@ export class Model {
     while (this.nextSample <= t) {
       this.#sample(this.nextSample);
       this.nextSample += SAMPLE_MS;
-    }
-    for (const node of this.nodes.values()) {
-      if (node.link === "open" && t - node.receivedAt > this.silence)
-        this.#connect(node, "silent");
     }
   }
 
@@ -145,7 +151,6 @@ export class Model {
     node.link = link;
     node.since = this.now;
     if (link === "open") {
-      node.receivedAt = this.now;
       if (was === "down" || was === "silent") {
         node.backAt = this.now;
         this.#addEvent(`${node.name} runs again`, "back");
@@ -161,11 +166,17 @@ export class Model {
     this.#mark(node);
   }
 
+  #applyFaults(faults) {
+    for (const [text, kind] of faults.since(this.faults ?? new Faults()))
+      this.#addEvent(text, kind);
+    this.faults = faults;
+  }
+
   #applyFrame(node, frame, t) {
-    node.receivedAt = t;
+    const before = node.state;
     // A process that has just started again does not have its old state.
-    if (frame.settings || frame.state)
-      node.state = frame.state ?? null;
+    if (frame.settings || !before)
+      Object.assign(node, { state: frame.state ?? null, reason: null });
     if (node.link !== "open")
       this.#connect(node, "open");
     if (frame.settings)
@@ -179,6 +190,8 @@ export class Model {
     }
     if (frame.state) {
       node.state = frame.state;
+      if (before)
+        this.#addDiscarded(node, before);
       if (frame.settings && frame.state.role === "leader")
         this.#addLeader(node.name, frame.state.term);
       if (frame.state.timerMs !== undefined)
@@ -197,12 +210,16 @@ export class Model {
   #change(node, item) {
     if (item.role === "canvassing" || item.role === "candidate")
       node.votes = new Map([[node.name, 0]]);
+    node.reason = item.reason ?? null;
+    const why = item.reason ? `: ${item.reason}` : "";
     if (item.role === "canvassing")
-      this.#addEvent(`${node.name} has no leader and starts a pre-vote for term ${item.term + 1}`, "ask");
+      this.#addEvent(`${node.name} starts a pre-vote for term ${item.term + 1}${why}`, "ask");
     else if (item.role === "candidate")
-      this.#addEvent(`${node.name} is a candidate in term ${item.term}`, "stand");
+      this.#addEvent(`${node.name} is a candidate in term ${item.term}${why}`, "stand");
     else if (item.role === "leader")
       this.#addLeader(node.name, item.term);
+    else if (node.state?.role === "leader")
+      this.#addEvent(`${node.name} steps down${why}`, "ask");
     if (node.state)
       node.state = { ...node.state, role: item.role === "canvassing" ? "candidate" : item.role,
         canvassing: item.role === "canvassing", term: item.term, leader: item.leader ?? null };
@@ -252,6 +269,18 @@ export class Model {
     const text = `${name} leads term ${term}`;
     if (!this.events.some((event) => event.text === text))
       this.#addEvent(text, "lead", term);
+  }
+
+  /** Adds the entries that a leader has replaced. Each entry after the first one is gone too (§5.3). */
+  #addDiscarded({ name, state }, before) {
+    const isGone = (entry, index) => index > before.commit
+      && (index > state.last || (state.log[index - state.logFrom] ?? entry).term !== entry.term);
+    const first = before.log.findIndex((entry, i) => isGone(entry, before.logFrom + i));
+    if (first < 0)
+      return;
+    const [{ term, what }, ...more] = before.log.slice(first);
+    const rest = more.length > 0 ? `, and ${more.length} more` : "";
+    this.#addEvent(`${name} discards the uncommitted entry ${before.logFrom + first} of term ${term} (${what})${rest}`, "dead");
   }
 
   #addEvent(text, kind, term = 0) {

@@ -2,12 +2,15 @@
 
 import { byId, clock, setText } from "./dom.js";
 import { Model } from "./model.js";
+import { inSteps, stepText } from "./steps.js";
 import { Tape } from "./tape.js";
 
 const STEPS = 1000;
 // The clocks of a simulation are 400 times slower here. Between two events the time passes faster.
 const IDLE_AFTER_MS = 600;
 const IDLE_SPEED = 20;
+// Any other recording has such a gap only where the cluster was idle.
+const GAP_MS = 1500;
 
 export class Player {
   /**
@@ -15,7 +18,7 @@ export class Player {
    * @param {() => void} changed is called when another model must be drawn
    */
   constructor(recording, changed) {
-    Object.assign(this, { recording, changed, model: null, tape: null, playing: false, next: 0, at: 0, lastTick: 0 });
+    Object.assign(this, { recording, changed, model: null, tape: null, events: [], playing: false, next: 0, at: 0, lastTick: 0 });
     byId("step").addEventListener("click", () => this.#step());
     byId("rewind").addEventListener("click", () => this.#open(this.recording.copy(), "this page"));
     byId("live").addEventListener("click", () => this.#close());
@@ -33,18 +36,18 @@ export class Player {
     if (!this.model || !this.playing)
       return;
     const step = passed * Number(byId("pace").value);
-    this.#goTo(Math.min(this.tape.end, this.#isIdle ? Math.min(this.#nextEvent, this.at + step * IDLE_SPEED) : this.at + step));
+    this.#goTo(Math.min(this.tape.end, this.#timeAfter(step)));
     if (this.at >= this.tape.end)
       this.#play(false);
   }
 
-  get #nextEvent() {
-    return this.tape.records[this.next]?.t ?? this.tape.end;
-  }
-
-  get #isIdle() {
-    const last = this.tape.records[this.next - 1]?.t ?? this.tape.start;
-    return this.tape.simulated && this.at - last > IDLE_AFTER_MS && this.#nextEvent - this.at > IDLE_AFTER_MS;
+  /** The time passes faster while nothing happens. */
+  #timeAfter(step) {
+    const [last, next] = [this.events[this.next - 1]?.t ?? this.tape.start, this.events[this.next]?.t ?? this.tape.end];
+    if (!this.tape.simulated)
+      return next - last > GAP_MS ? next : this.at + step;
+    const isIdle = this.at - last > IDLE_AFTER_MS && next - this.at > IDLE_AFTER_MS;
+    return isIdle ? Math.min(next, this.at + step * IDLE_SPEED) : this.at + step;
   }
 
   #open(tape, what) {
@@ -52,12 +55,12 @@ export class Player {
       setText(byId("tape-note"), "Nothing has happened yet.");
       return;
     }
-    this.tape = tape;
+    const thin = tape.thinUntil ? ` Before ${clock(tape.thinUntil)} it has only the latest elections and faults.` : "";
+    Object.assign(this, { tape, events: inSteps(tape), model: null, note: `Replay of ${what}.${thin} The cluster still runs.` });
     this.#jump(0);
     this.#play(true);
     this.#show(true);
     scrollTo({ top: 0 });
-    setText(byId("tape-note"), `Replay of ${what}. The cluster still runs.`);
   }
 
   #close() {
@@ -80,6 +83,8 @@ export class Player {
     if (on && this.at >= this.tape.end)
       this.#jump(0);
     this.playing = on;
+    this.model.isStill = !on;
+    setText(byId("tape-note"), this.note);
     setText(byId("play"), on ? "Pause" : "Play");
     byId("play").setAttribute("aria-pressed", String(on));
   }
@@ -93,28 +98,41 @@ export class Player {
     }
     this.#goTo(to);
     this.model.takeMessages();
+    this.model.isStill = !this.playing;
+    setText(byId("tape-note"), this.note);
     this.changed();
   }
 
-  /** Goes to the next message or change of a role. */
+  /** Goes to the next message or change of a role, and says what it is. */
   #step() {
     this.#play(false);
-    const next = this.tape.records.slice(this.next).find((record) => record.link || record.frame?.news?.some(
-      (item) => item.kind !== "append" && item.kind !== "appendReply"));
-    this.#goTo(next?.t ?? this.tape.end);
+    let text = null;
+    while (text === null && this.next < this.events.length) {
+      const event = this.events[this.next++];
+      text = stepText(event, this.model);
+      this.model.takeMessages();
+      this.model.apply(event);
+    }
+    this.#showTime(Math.max(this.at, this.events[this.next - 1].t));
+    setText(byId("tape-note"), `${text ?? "The recording ends here"}.`);
+    this.changed();
   }
 
   #goTo(t) {
+    for (; this.next < this.events.length && this.events[this.next].t <= t; this.next++)
+      this.model.apply(this.events[this.next]);
+    this.#showTime(t);
+  }
+
+  #showTime(t) {
     this.at = t;
-    for (; this.next < this.tape.records.length && this.tape.records[this.next].t <= t; this.next++)
-      this.model.apply(this.tape.records[this.next]);
     this.model.advance(t);
     setText(byId("clock"), clock(t));
     byId("position").value = Math.round(((t - this.tape.start) / Math.max(1, this.tape.end - this.tape.start)) * STEPS);
   }
 
   #save() {
-    const tape = this.model ? this.tape : this.recording;
+    const tape = this.model ? this.tape : this.recording.copy();
     const link = document.createElement("a");
     link.href = URL.createObjectURL(new Blob([tape.write()], { type: "application/jsonl" }));
     link.download = `raft-${new Date().toISOString().slice(0, 19).replaceAll(":", "-")}.jsonl`;

@@ -22,4 +22,4 @@ export const problemLine = ({ severity, member, message }) => el("li", { class: 
   el("span", { class: "severity" }, `${severity}: `), member ? el("b", {}, `${member}: `) : "", message);
 
 /** An item that says why the page has no list. */
-export const notice = (text) => el("li", {}, text);
+export const notice = (...parts) => el("li", {}, ...parts);

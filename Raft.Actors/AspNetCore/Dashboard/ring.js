@@ -12,6 +12,8 @@ const AROUND = 2 * Math.PI * ARC;
 // At full speed a message needs less than a millisecond. It is drawn for longer, and its answer starts when it arrives.
 const TRAVEL_MS = 420;
 const LEAST_TRAVEL_MS = 200;
+// The part of its way that the message of a step has behind it.
+const STILL_AT = 0.3;
 const MOST_DOTS = 160;
 const FLASH_MS = 350;
 const SHORTEST_CUT = 60;
@@ -44,7 +46,7 @@ export class Ring {
 
   /** The user draws a line, and it splits the network between the nodes on its two sides. */
   #draw(root, down) {
-    if (down.target.closest(".node"))
+    if (down.button !== 0 || down.target.closest(".node"))
       return;
     const at = (event) => new DOMPoint(event.clientX, event.clientY).matrixTransform(root.getScreenCTM().inverse());
     const from = at(down);
@@ -54,8 +56,9 @@ export class Ring {
       for (const [name, value] of Object.entries({ x1: from.x, y1: from.y, x2: to.x, y2: to.y, visibility: "visible" }))
         set(this.cut, name, value);
     };
+    const drawing = new AbortController();
     const end = (event) => {
-      root.removeEventListener("pointermove", move);
+      drawing.abort();
       this.cut.setAttribute("visibility", "hidden");
       const side = [...this.nodes].filter(([, { at: node }]) =>
         (to.x - from.x) * (node.y - from.y) > (to.y - from.y) * (node.x - from.x)).map(([name]) => name);
@@ -63,9 +66,10 @@ export class Ring {
         && side.length > 0 && side.length < this.nodes.size)
         this.actions.split(side);
     };
-    root.addEventListener("pointermove", move);
-    root.addEventListener("pointerup", end, { once: true });
-    root.addEventListener("pointercancel", end, { once: true });
+    // The line also ends if the pointer is released outside the ring.
+    root.setPointerCapture(down.pointerId);
+    for (const [type, listener] of Object.entries({ pointermove: move, pointerup: end, lostpointercapture: end }))
+      root.addEventListener(type, listener, { signal: drawing.signal });
   }
 
   /** Marks the node that the buttons below are for. */
@@ -75,33 +79,34 @@ export class Ring {
   }
 
   /** Draws the nodes. */
-  show(model, demo) {
-    const connected = demo ? largestGroup([...model.nodes.values()], demo) : [...model.nodes.values()];
+  show(model) {
+    const { faults } = model;
+    const connected = largestGroup([...model.nodes.values()], faults);
     for (const node of model.nodes.values()) {
       const drawn = this.nodes.get(node.name);
       const { state } = node;
       const alive = node.link === "open" && state;
-      const paused = demo?.paused.has(node.name) ?? false;
+      const paused = faults?.paused.has(node.name) ?? false;
       const isolated = alive && !paused && !connected.includes(node);
       // The page still draws the request for votes and the votes for the new leader as moving messages.
-      const drawing = reducedMotion.matches || model.slow > 1 ? 0 : 2 * TRAVEL_MS;
+      const drawing = reducedMotion.matches || model.slow > 1 || model.isStill ? 0 : 2 * TRAVEL_MS;
       const elected = alive && state.role === "leader" && model.now - node.leadsAt < drawing;
       const role = alive ? (state.canvassing || elected ? "candidate" : state.role) : "dead";
       const marks = [role, alive ? tint(state.term) : "", isolated ? "isolated" : "", paused ? "paused" : ""];
       set(drawn.group, "class", `node ${marks.join(" ")}`);
       setText(drawn.term, state ? `term ${lastDigits(state.term, 3)}` : "–");
-      setText(drawn.role, elected ? "candidate" : caption(node, model, demo, isolated));
+      setText(drawn.role, elected ? "candidate" : caption(node, model, isolated));
       drawn.crown.style.display = role === "leader" ? "" : "none";
     }
     for (const [key, line] of this.lines) {
       const ends = key.split(" ");
-      const cut = ends.some((name) => model.nodes.get(name).link !== "open") || Boolean(demo?.cuts(...ends));
+      const cut = ends.some((name) => model.nodes.get(name).link !== "open") || Boolean(faults?.cuts(...ends));
       line.element.classList.toggle("cut", cut);
     }
   }
 
   /** Starts to draw new messages. */
-  launch(messages, model, demo) {
+  launch(messages, model) {
     for (const message of messages) {
       const [from, to] = [this.nodes.get(message.from), this.nodes.get(message.to)];
       if (!from || !to || this.flights.length >= MOST_DOTS)
@@ -111,9 +116,10 @@ export class Ring {
         continue;
       }
       const time = message.delayMs ? Math.max(LEAST_TRAVEL_MS, message.delayMs) : TRAVEL_MS;
-      const start = message.at + (model.slow === 1 && message.kind.endsWith("Reply") ? TRAVEL_MS : 0);
+      const start = model.isStill ? model.now - STILL_AT * time
+        : message.at + (model.slow === 1 && message.kind.endsWith("Reply") ? TRAVEL_MS : 0);
       const lands = !message.lost && model.nodes.get(message.to).link === "open"
-        && !demo?.cuts(message.from, message.to);
+        && !model.faults?.cuts(message.from, message.to);
       const dot = draw(message);
       dot.setAttribute("visibility", "hidden");
       this.dots.append(dot);
@@ -203,12 +209,12 @@ function place(i, n) {
   return { x: Math.round(CENTRE.x + rx * Math.cos(angle)), y: Math.round(CENTRE.y + lift + ry * Math.sin(angle)) };
 }
 
-function caption(node, model, demo, isolated) {
-  if (demo?.paused.has(node.name))
+function caption(node, model, isolated) {
+  if (model.faults?.paused.has(node.name))
     return "paused";
   switch (node.link) {
     case "connecting": return "connecting…";
-    case "down": return demo || !model.witness ? "down" : "not reached";
+    case "down": return model.faults || !model.witness ? "down" : "not reached";
     case "silent": return "no response";
     default: break;
   }

@@ -1,26 +1,31 @@
-// The form and the table of the key-value store. Requests go to a node that answers, the page's own first.
-// Every write has a condition: the page changes only a value that it has shown.
+// The form and the table of the key-value store. Requests go to the selected node, or else to one that
+// answers, the page's own first. Every write has a condition: the page changes only a value that it has shown.
 
 import { ask } from "./access.js";
 import { KeyBrowser } from "./browse.js";
 import { brief, byId, count, el, setText, set } from "./dom.js";
-import { duration, fitsField, howMany, keyProblem, readKey, readPage, shown, TIMEOUT_MS, urlOf, whyReadOnly } from "./keys.js";
+import {
+  duration, fitsField, hasKey, howMany, keyProblem, keyText, readKey, readPage, shown, urlOf, whyReadOnly,
+} from "./keys.js";
 
 const LISTED = 100;
 // The shown characters of a key and a value: in the table, and in the result of a request.
 const IN_TABLE = 96;
 const IN_SENTENCE = 48;
+const NO_LIST = { items: [] };
 
 export class Store {
   /**
-   * @param {() => {name: string, origin: string, applied: number}[]} alive the nodes that answer, the preferred one first
+   * @param {() => import("./keys.js").Target[]} alive the nodes that answer and reach each other, the preferred one first
+   * @param {() => import("./keys.js").Target | null} selected the node that the user has selected
+   * @param {import("./session.js").Session | null} session null without a demo
    * @param {(list: {items: object[], total?: number, more?: boolean}) => void} take gets the stored items
-   * @param {() => number} slow how many times slower the demo is
    */
-  constructor(alive, take, slow) {
+  constructor(alive, selected, session, take) {
     // known: the item that the page has shown last. allowed: the writes of it that need no further question.
-    Object.assign(this, { alive, take, slow, seen: null, asking: false, known: null, allowed: [], problem: null });
-    this.serving = null;
+    Object.assign(this, { alive, selected, session, take, seen: null, asking: false, known: null, allowed: [], problem: null });
+    // pending: the form's request that has no result yet. refused: says which one was not sent because of it.
+    Object.assign(this, { serving: null, pending: null, refused: "" });
     this.work = Promise.resolve();
     this.browser = new KeyBrowser(() => this.#node(), (item) => this.#pick(item));
     byId("browse").addEventListener("click", () => this.browser.open(this.known?.key));
@@ -30,12 +35,7 @@ export class Store {
     });
     byId("form").addEventListener("submit", (event) => {
       event.preventDefault();
-      const [verb, key, value] = [event.submitter?.value ?? "set", byId("key").value, byId("value").value];
-      // A double click must not confirm the question that its first click raises.
-      if (this.isBusy)
-        return;
-      this.isBusy = true;
-      this.#next((node) => this.#submit(node, verb, key, value)).finally(() => this.isBusy = false);
+      this.#accept({ verb: event.submitter?.value ?? "set", key: byId("key").value, value: byId("value").value });
     });
     // A field of one line would store spaces instead.
     for (const field of [byId("key"), byId("value")]) {
@@ -49,6 +49,19 @@ export class Store {
     for (const button of byId("form").querySelectorAll("button"))
       button.addEventListener("click", (event) => event.detail > 1 && this.isAsking && event.preventDefault());
     byId("form").addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault());
+  }
+
+  /** Takes one request at a time: a queued one could confirm a question that the user has not seen yet. */
+  async #accept(request) {
+    const { verb, key, value } = request;
+    if (!this.pending) {
+      Object.assign(this, { pending: request, refused: "" });
+      await this.#next((node) => this.#submit(node, verb, key, value), this.selected());
+      Object.assign(this, { pending: null, refused: "" });
+    } else if (JSON.stringify(request) !== JSON.stringify(this.pending)) {
+      this.refused = `Not sent: ${verb} ${keyText(key, IN_SENTENCE)}. An earlier request was on its way. `;
+      this.#showResult("", false);
+    }
   }
 
   /** Reads the list again when the node has applied more entries. */
@@ -77,26 +90,29 @@ export class Store {
     return this.alive().find((node) => node.name === this.serving) ?? this.alive()[0];
   }
 
-  /** Draws the table. */
-  show({ items, total, more }) {
-    setText(byId("listed"), this.problem && items.length === 0 ? this.problem : howMany(items.length, total, more));
-    byId("empty").hidden = items.length > 0 || this.problem !== null;
+  /** Draws the table. The list is null until a node has given one. */
+  show(list) {
+    const { items, total, more } = list ?? NO_LIST;
+    const isUnknown = !list || (this.problem !== null && items.length === 0);
+    setText(byId("listed"), isUnknown ? this.problem ?? "" : howMany(items.length, total, more));
+    setText(byId("through"), this.selected() ? `, at ${this.selected().name}` : "");
+    byId("empty").hidden = isUnknown || items.length > 0;
     if (this.shown === items)
       return;
     const before = new Map((this.shown ?? []).map((item) => [item.key, item.index]));
-    const known = this.shown !== undefined;
+    const known = this.shown !== undefined && this.shown !== NO_LIST.items;
     this.shown = items;
     byId("items").replaceChildren(...items.map((item) => el("tr", { class: known && before.get(item.key) !== item.index ? "fresh" : null },
       el("td", {}, el("button", { type: "button", class: "link", onclick: () => this.#pick(item) },
-        brief(item.key, IN_TABLE))),
+        keyText(item.key, IN_TABLE))),
       el("td", item.value === "" ? { class: "nothing" } : {}, item.value === "" ? "(empty)" : shown(item, IN_TABLE)),
       el("td", { class: "number" }, count(item.index)))));
   }
 
   /** Runs one request after the other, so that a write knows what the read before it has found. */
-  #next(request) {
+  #next(request, selected = null) {
     return this.work = this.work.then(async () => {
-      const node = this.#node();
+      const node = selected ?? this.#node();
       try {
         await (node ? request(node) : this.#showResult("No node responds.", false));
       } catch (error) {
@@ -139,11 +155,13 @@ export class Store {
   async #submit(node, verb, key, value) {
     const known = this.known?.key === key ? this.known : null;
     this.isAsking = false;
+    this.#showResult(`Asking ${node.name}…`, null);
     if (keyProblem(key))
       this.#showResult(keyProblem(key), false);
     else if (verb === "get")
       await this.#get(node, key, "");
-    else if (known ? !this.allowed.includes(verb) : verb === "delete")
+    // A write whose condition fails would still be an entry in every log.
+    else if (known ? !this.allowed.includes(verb) : verb === "delete" || await hasKey(node, key))
       await this.#get(node, key, verb);
     else if (verb === "set" && known && whyReadOnly(known))
       this.#showResult(`Nothing was written. ${described(known)}`, false);
@@ -154,9 +172,9 @@ export class Store {
   }
 
   /** Reads a key and shows it. Before a write that needs a confirmation, it asks for that. */
-  async #get(node, key, before) {
-    this.#showResult(`Asking ${node.name}…`, null);
-    const item = await readKey(node, key);
+  async #get(node, key, before, remark = "") {
+    // A node that is cut off cannot confirm a read, but it may take the write.
+    const item = await readKey(node, key, ...before && node.isCutOff ? ["consistency=stale"] : []);
     // The question about one kind of write does not confirm the other.
     this.#know(item, [before || "set"]);
     this.isAsking = before !== "";
@@ -164,11 +182,11 @@ export class Store {
     if (byId("key").value === key && (before === "" ? item || byId("value").readOnly : item && whyReadOnly(item)))
       this.#fill(item ?? { value: "" });
     if (!item)
-      this.#showResult(`${before === "set" ? "Nothing was written. " : ""}${missing(key)}`, false);
+      this.#showResult(`${before === "set" ? "Nothing was written. " : ""}${missing(key)}${remark}`, false);
     else if (before === "delete")
-      this.#showResult(`Press Delete again to delete it: ${described(item)}`, false);
+      this.#showResult(`Press Delete again to delete it: ${described(item)}.${remark}`, false);
     else if (before === "set")
-      this.#showResult(`Nothing was written.${whyReadOnly(item) ? "" : " Press Set again to replace it:"} ${described(item)}`, false);
+      this.#showResult(`Nothing was written.${whyReadOnly(item) ? "" : " Press Set again to replace it:"} ${described(item)}.${remark}`, false);
     else
       this.#showResult(described(item), true);
   }
@@ -180,9 +198,9 @@ export class Store {
     try {
       answer = await ask(urlOf(node, key), {
         method: verb === "set" ? "PUT" : "DELETE",
-        headers: known ? { "If-Match": `"${known.index}"` } : { "If-None-Match": "*" },
+        headers: { ...this.session?.headers(), ...known ? { "If-Match": `"${known.index}"` } : { "If-None-Match": "*" } },
         body: verb === "set" ? new TextEncoder().encode(value) : undefined,
-        signal: AbortSignal.timeout(TIMEOUT_MS * this.slow()),
+        signal: AbortSignal.timeout(node.timeoutMs),
       });
       body = await answer.json();
     } catch (error) {
@@ -190,7 +208,7 @@ export class Store {
       return;
     }
     if (answer.status === 412) {
-      await this.#get(node, key, verb);
+      await this.#get(node, key, verb, " The logs have the attempt, whose condition failed.");
       return;
     }
     if (answer.ok) {
@@ -204,9 +222,9 @@ export class Store {
 
   #showResult(text, good) {
     const result = byId("result");
-    setText(result, text);
-    set(result, "title", text);
-    set(result, "class", `result ${good === null ? "" : good ? "good" : "bad"}`);
+    setText(result, this.refused + text);
+    set(result, "title", this.refused + text);
+    set(result, "class", `result ${this.refused || good === false ? "bad" : good ? "good" : ""}`);
   }
 }
 
@@ -214,10 +232,10 @@ export class Store {
 const failure = (answer, { title, detail, outcome }) =>
   outcome ? `${title}: ${detail}` : detail ?? `Refused with ${answer.status}.`;
 
-const missing = (key) => `There is no key ${brief(key, IN_SENTENCE)}.`;
+const missing = (key) => `There is no key ${keyText(key, IN_SENTENCE)}.`;
 
 function described(item) {
-  const [key, why] = [brief(item.key, IN_SENTENCE), whyReadOnly(item)];
+  const [key, why] = [keyText(item.key, IN_SENTENCE), whyReadOnly(item)];
   const expires = item.ttlLeftMs === undefined ? "" : `, expires in ${duration(item.ttlLeftMs)}`;
   const rest = item.value?.length > IN_SENTENCE ? ". Browse shows more of the value" : "";
   const position = `written at index ${count(item.index)}${expires}${rest}`;
@@ -225,7 +243,7 @@ function described(item) {
 }
 
 function written(verb, whole, value, body) {
-  const key = brief(whole, IN_SENTENCE);
+  const key = keyText(whole, IN_SENTENCE);
   return verb === "set" ? `${key} = ${brief(value, IN_SENTENCE)}, committed at index ${count(body.index)} in term ${body.term}`
     : `${key} is deleted, at index ${count(body.index)}`;
 }

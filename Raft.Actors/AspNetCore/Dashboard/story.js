@@ -5,18 +5,18 @@ const LIST = new Intl.ListFormat("en");
 
 /**
  * @param {import("./model.js").Model} model
- * @param {import("./demo.js").Demo | null} demo has the paused and isolated nodes
  * @param {Map<string, string> | null} origins the nodes' addresses; null in an application, whose process asks the others
  */
-export function story(model, demo, origins) {
+export function story(model, origins) {
+  const { faults } = model;
   const all = [...model.nodes.values()];
   if (all.every((node) => node.link !== "open"))
     return all.every((node) => node.link === "connecting") ? "Connecting to the nodes…" : "No node responds.";
   const nodes = model.voters;
-  const connected = largestGroup(nodes, demo);
-  const missing = reasons(nodes, connected, demo);
+  const connected = largestGroup(nodes, faults);
+  const missing = reasons(nodes, connected, faults);
   // In a demo the page knows which processes run.
-  const witness = demo || !origins ? null : model.witness;
+  const witness = faults || !origins ? null : model.witness;
   if (witness)
     return unreached(nodes, witness, origins);
   if (connected.length < model.majority) {
@@ -37,19 +37,19 @@ function unreached(nodes, witness, origins) {
 }
 
 /** The largest group of nodes that can reach each other. */
-export function largestGroup(nodes, demo) {
+export function largestGroup(nodes, faults) {
   const groups = new Map();
   for (const node of nodes) {
-    if (node.link !== "open" || demo?.paused.has(node.name))
+    if (node.link !== "open" || faults?.paused.has(node.name))
       continue;
-    const group = demo?.isolated.has(node.name) ? node.name : demo?.side.has(node.name) ?? false;
+    const group = faults?.isolated.has(node.name) ? node.name : faults?.side.has(node.name) ?? false;
     groups.set(group, [...groups.get(group) ?? [], node]);
   }
   return [...groups.values()].sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
-function reasons(nodes, connected, demo) {
-  const why = (node) => demo?.paused.has(node.name) ? "paused" : node.link === "connecting" ? "connecting" : node.link !== "open" ? "down" : "cut off";
+function reasons(nodes, connected, faults) {
+  const why = (node) => faults?.paused.has(node.name) ? "paused" : node.link === "connecting" ? "connecting" : node.link !== "open" ? "down" : "cut off";
   const missing = Map.groupBy(nodes.filter((node) => !connected.includes(node)), why);
   return [...missing].map(([reason, some]) =>
     `${LIST.format(some.map((node) => node.name))} ${some.length === 1 ? "is" : "are"} ${reason}.`).join(" ");
@@ -66,9 +66,10 @@ function election(model, connected) {
     return `Split vote: ${LIST.format(rivals.map((node) => node.name))} are candidates in term ${first.state.term}, and each node votes once per term. `
       + "If none gets a majority, the next election starts after a random time.";
   }
+  const why = first.reason ? `, because ${first.reason}` : "";
   return first.state.canvassing
-    ? `The election timer of ${first.name} expired. It sends a pre-vote request first: would a majority vote for it?`
-    : `${first.name} is a candidate in term ${first.state.term}. It voted for itself and needs ${model.majority} votes. Each node votes once per term.`;
+    ? `${first.name} has started a pre-vote${why}. It asks the others: would a majority vote for it?`
+    : `${first.name} is a candidate in term ${first.state.term}${why}. It voted for itself and needs ${model.majority} votes. Each node votes once per term.`;
 }
 
 /** An isolated leader stays the leader until CheckQuorum makes it step down. */

@@ -2,6 +2,11 @@
 // nodes.
 
 const KEPT = "raft-page";
+// A paused node accepts a connection, and never answers.
+const PAGE_MS = 3000;
+
+// Whether the latest page was the stored one. Its files must then be the stored ones too.
+let isStored = false;
 
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
@@ -18,15 +23,18 @@ self.addEventListener("fetch", (event) => {
  */
 async function load(request) {
   const kept = await caches.open(KEPT);
-  try {
+  const known = await kept.match(request);
+  const loaded = async () => {
     const answer = await fetch(request);
     if (answer.ok)
       await kept.put(request, answer.clone());
     return answer;
-  } catch (error) {
-    const known = await kept.match(request);
-    if (known)
-      return known;
-    throw error;
-  }
+  };
+  if (!known)
+    return loaded();
+  if (request.mode !== "navigate")
+    return isStored ? known : loaded().catch(() => known);
+  const page = await Promise.race([loaded().catch(() => known), new Promise((late) => setTimeout(late, PAGE_MS, known))]);
+  isStored = page === known;
+  return page;
 }

@@ -159,7 +159,7 @@ internal sealed class NodeFeed(string node, ConsensusSettings settings, IDemoNet
 
     /// <summary>A change of role, term or leader.</summary>
     public static FeedNews RoleNews(TurnRecord picture, long now) =>
-        new("role", now, picture.Term, Role: RoleOf(picture), Leader: picture.Leader?.Value);
+        new("role", now, picture.Term, Role: RoleOf(picture), Leader: picture.Leader?.Value, Reason: picture.Reason);
 
     /// <summary>A message to another node.</summary>
     public FeedNews MessageNews(NodeId to, PeerMessage message, long now)

@@ -21,6 +21,9 @@ internal sealed record TurnRecord
     /// <summary>Whether the node is in a pre-vote.</summary>
     public bool IsPreVote { get; init; }
 
+    /// <summary>Why the node has started an election or stepped down in this turn; null if it has not.</summary>
+    public string? Reason { get; init; }
+
     /// <summary>The current term.</summary>
     public required long Term { get; init; }
 
@@ -63,6 +66,7 @@ internal sealed record TurnRecord
             At = turn.Now,
             Role = role.Kind,
             IsPreVote = role is Candidate { IsPreVote: true },
+            Reason = turn.Decisions.Select(ReasonOf).LastOrDefault(reason => reason is not null),
             Term = node.Ledger.Term,
             Leader = replica.Leader,
             VotedFor = node.Ledger.VotedFor,
@@ -77,4 +81,11 @@ internal sealed record TurnRecord
             Sent = turn.Requests.Count == 0 ? turn.Promises : [.. turn.Requests, .. turn.Promises],
         };
     }
+
+    private static string? ReasonOf(Decision decision) => decision switch
+    {
+        Decision.ElectionStarted started => started.Reason,
+        Decision.SteppedDown steppedDown => steppedDown.Reason,
+        _ => null,
+    };
 }

@@ -44,7 +44,8 @@ internal sealed class DashboardApi(string node, Func<IReadOnlyDictionary<string,
         if (request.Method != HttpMethods.Options || request.Headers.AccessControlRequestMethod.Count == 0)
             return next(context);
         response.Headers.AccessControlAllowMethods = "GET, PUT, DELETE";
-        response.Headers.AccessControlAllowHeaders = "Authorization, If-Match, If-None-Match";
+        response.Headers.AccessControlAllowHeaders =
+            "Authorization, If-Match, If-None-Match, X-Raft-Session, X-Raft-Sequence";
         response.Headers.AccessControlMaxAge = "600";
         response.StatusCode = StatusCodes.Status204NoContent;
         return Task.CompletedTask;

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using static Raft.Specs.Processes.Browser.DemoPage;
 
 namespace Raft.Specs.Processes.Browser;
 
@@ -20,31 +21,31 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await Wait.Until("a process is killed", async () =>
             (killed = (await demo.State()).Nodes.FirstOrDefault(node => !node.Running)?.Node ?? "").Length > 0);
         await Wait.Until(
-            "it is shown as down", async () => await DemoPage.Text(page, Row(killed, "h3 .role")) == "down");
+            "it is shown as down", async () => await Text(page, Row(killed, "h3 .role")) == "down");
         await Wait.Until("another one leads", async () =>
-            await DemoPage.Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
+            await Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
             && next != killed);
-        await Wait.Until("two of three are left", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until("two of three are left", async () => await Text(page, "#fact-up") == "2 of 3");
         Assert.True(await Term(page) > term);
         await Wait.Until("it is told", async () =>
-            (await DemoPage.Text(page, "#events")).Contains($"{killed} is down", StringComparison.Ordinal));
+            (await Text(page, "#events")).Contains($"{killed} is down", StringComparison.Ordinal));
         // An election can end between two events of the feed. Then the page shows the pre-vote.
-        await Wait.Until("the election is told", async () => await DemoPage.Text(page, "#events") is var told
+        await Wait.Until("the election is told", async () => await Text(page, "#events") is var told
             && (told.Contains("is a candidate", StringComparison.Ordinal)
                 || told.Contains("starts a pre-vote", StringComparison.Ordinal)));
         await Wait.Until("the sentence below the ring says what goes on", async () =>
-            (await DemoPage.Text(page, "#story")).Contains(
+            (await Text(page, "#story")).Contains(
                 $"{killed} is down. 2 of 3 nodes are a majority", StringComparison.Ordinal));
         await Write(page, "ben", "7");
         await page.Locator("#items button:text('ben')").WaitForAsync();
         await page.Locator("#ring .leader").WaitForAsync();
-        await DemoPage.Shoot(page, "after-a-kill");
+        await Shoot(page, "after-a-kill");
         if (Environment.GetEnvironmentVariable("RAFT_DOCS") == "write")
-            DemoPage.ShowInReadme("after-a-kill");
+            ShowInReadme("after-a-kill");
 
         await page.ClickAsync(Row(killed, "[data-do=restart]"));
 
-        await Wait.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it is back", async () => await Text(page, "#fact-up") == "3 of 3");
         Assert.Empty(demo.Complaints);
     }
 
@@ -55,30 +56,30 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var follower = await Follower(page);
 
         await page.ClickAsync(Row(follower, "[data-do=pause]"));
-        await Wait.Until("it is silent", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until("it is silent", async () => await Text(page, "#fact-up") == "2 of 3");
         await Wait.Until(
-            "it is called paused", async () => await DemoPage.Text(page, Row(follower, "h3 .role")) == "paused");
+            "it is called paused", async () => await Text(page, Row(follower, "h3 .role")) == "paused");
 
         await page.ClickAsync(Row(follower, "[data-do=pause]"));
-        await Wait.Until("it goes on", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it goes on", async () => await Text(page, "#fact-up") == "3 of 3");
     }
 
     [BrowserFact]
     public async Task An_isolated_leader_steps_down_and_comes_back_as_a_follower()
     {
         var page = await demo.Open();
-        var leader = await DemoPage.Text(page, "#fact-leader");
+        var leader = await Text(page, "#fact-leader");
 
         await page.ClickAsync(Row(leader, "[data-do=isolate]"));
         await Wait.Until("another one leads", async () =>
-            await DemoPage.Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
+            await Text(page, "#fact-leader") is var next && next.StartsWith("node-", StringComparison.Ordinal)
             && next != leader);
         var term = await Term(page);
         await page.ClickAsync("#heal");
 
         // It may have been elected again by then. It must not lead in its old term.
         await Wait.Until("it follows", async () =>
-            await DemoPage.Text(page, Row(leader, "h3 .role")) == "follower" || await Term(page) > term);
+            await Text(page, Row(leader, "h3 .role")) == "follower" || await Term(page) > term);
     }
 
     [BrowserFact]
@@ -97,9 +98,9 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await Wait.Until("node-1 is on its own side", async () =>
             (await demo.State()).Side is var side && (side is ["node-1"] or ["node-2", "node-3"]));
         await Wait.Until("the other two have a leader, and the page knows why node-1 has none", async () =>
-            await DemoPage.Text(page, "#story") is var story
+            await Text(page, "#story") is var story
             && story.Contains("node-1 is cut off. 2 of 3 nodes are a majority", StringComparison.Ordinal));
-        await DemoPage.Shoot(page, "split");
+        await Shoot(page, "split");
         // A write goes to the side that can commit it, although this page comes from node-1.
         await Write(page, "side", "1");
 
@@ -121,60 +122,19 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     }
 
     [BrowserFact]
-    [Trait(SpecRun.Trait, SpecRun.Nightly)]
-    public async Task The_reader_advances_a_tour_up_to_two_leaders_with_two_clients_and_back()
-    {
-        var page = await demo.Open();
-        await page.ClickAsync("#tour-start");
-
-        for (var step = 1; step <= 5; step++)
-        {
-            await Wait.Until($"step {step} is shown", async () =>
-                (await DemoPage.Text(page, "#tour-title")).StartsWith($"{step} of 6: ", StringComparison.Ordinal));
-            if (step == 5)
-            {
-                await Wait.Until("two lead", async () => (await DemoPage.Text(page, "#story")).StartsWith(
-                    "Two leaders: node-", StringComparison.Ordinal));
-                await Wait.Until(
-                    "the page shows the speed", () => page.IsCheckedAsync("input[name=slow][value='20']"));
-            }
-            await Wait.Until("it has played", () => page.IsEnabledAsync("#tour-next"));
-            await DemoPage.Shoot(page, $"tour-{step}");
-            await FitsWithoutScrolling(page);
-            if (step < 5)
-                await page.ClickAsync("#tour-next");
-        }
-        var clients = await page.Locator("#tour-clients li").AllTextContentsAsync();
-        Assert.Matches("^Client A: color = red at node-[123] is not confirmed", clients[0]);
-        Assert.Matches("^Client B: color = blue at node-[123] is committed at index", clients[1]);
-
-        await page.ClickAsync("#tour-next");
-        await Wait.Until("the network is whole", async () => (await demo.State()).Side.Count == 0);
-        await page.ClickAsync("#tour-next");
-        await Wait.Until(
-            "the committed value is in the table", async () => await page.Locator("#items tr", new()
-            {
-                HasText = "color",
-            }).TextContentAsync() is { } row && row.Contains("blue", StringComparison.Ordinal));
-        await Wait.Until("all follow again", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
-        Assert.Empty(demo.Complaints);
-    }
-
-    [BrowserFact]
     public async Task The_page_reloads_although_its_node_is_down()
     {
         var page = await demo.Open(node: 3);
-        await Wait.Until("the browser keeps the page", () => page.EvaluateAsync<bool>(
-            "async () => (await (await caches.open('raft-page')).keys()).length > 10"));
+        await IsStored(page);
         await page.ClickAsync(Row("node-3", "[data-do=kill]"));
-        await Wait.Until("it is down", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3");
+        await Wait.Until("it is down", async () => await Text(page, "#fact-up") == "2 of 3");
 
         await page.ReloadAsync();
 
-        await Wait.Until("the others are shown", async () => await DemoPage.Text(page, "#fact-up") == "2 of 3"
-            && (await DemoPage.Text(page, "#fact-leader")).StartsWith("node-", StringComparison.Ordinal));
+        await Wait.Until("the others are shown", async () => await Text(page, "#fact-up") == "2 of 3"
+            && (await Text(page, "#fact-leader")).StartsWith("node-", StringComparison.Ordinal));
         await page.ClickAsync(Row("node-3", "[data-do=restart]"));
-        await Wait.Until("it is back", async () => await DemoPage.Text(page, "#fact-up") == "3 of 3");
+        await Wait.Until("it is back", async () => await Text(page, "#fact-up") == "3 of 3");
     }
 
     [BrowserFact]
@@ -183,15 +143,9 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
     {
         var page = await demo.Open();
 
-        foreach (var speed in new[] { "10", "1" })
+        foreach (var speed in new[] { 10, 1 })
         {
-            await page.ClickAsync($"input[name=slow][value='{speed}']");
-            for (var node = 1; node <= 3; node++)
-            {
-                var address = new Uri(demo.AddressOf(node), "/v1/events");
-                await Wait.Until($"node-{node} is slower {speed} times", async () =>
-                    (await FirstEvent(address)).Contains($"\"slow\":{speed},", StringComparison.Ordinal));
-            }
+            await demo.SlowDown(page, speed);
             await Wait.Until(
                 "the page shows the speed", () => page.IsCheckedAsync($"input[name=slow][value='{speed}']"));
         }
@@ -211,19 +165,19 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
         await Wait.Until("it is committed", async () =>
         {
-            var result = await DemoPage.Text(page, "#result");
+            var result = await Text(page, "#result");
             // On a busy machine a user would try again.
             if (await page.Locator("#result.bad").CountAsync() > 0)
                 await page.Keyboard.PressAsync("Enter");
             return result.StartsWith($"markup = {value}, committed at index", StringComparison.Ordinal);
         });
         await Wait.Until("it is in the table",
-            async () => (await DemoPage.Text(page, "#items")).Contains(value, StringComparison.Ordinal));
+            async () => (await Text(page, "#items")).Contains(value, StringComparison.Ordinal));
         Assert.Equal(0, await page.Locator("main img").CountAsync());
 
         await page.ClickAsync("button[value=delete]");
         await Wait.Until(
-            "it is gone", async () => !(await DemoPage.Text(page, "#items")).Contains(value, StringComparison.Ordinal));
+            "it is gone", async () => !(await Text(page, "#items")).Contains(value, StringComparison.Ordinal));
         Assert.Empty(demo.Complaints);
     }
 
@@ -237,9 +191,9 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         await page.FillAsync("#value", value);
         await page.ClickAsync("button[value=set]");
 
-        await Wait.Until("it is told in short", async () => await DemoPage.Text(page, "#result") is var told
+        await Wait.Until("it is told in short", async () => await Text(page, "#result") is var told
             && told.StartsWith("long = vvv", StringComparison.Ordinal) && told.Length < 200);
-        await Wait.Until("it is in the table in short", async () => await DemoPage.Text(page, "#items") is var items
+        await Wait.Until("it is in the table in short", async () => await Text(page, "#items") is var items
             && items.Contains("vvv…", StringComparison.Ordinal) && items.Length < 1000);
         await page.FillAsync("#value", "");
         await page.ClickAsync("#items button:text('long')");
@@ -252,13 +206,13 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         var page = await demo.Open();
         await page.ClickAsync(Row("node-2", "[data-do=pause]"));
         await page.ClickAsync(Row("node-3", "[data-do=pause]"));
-        await Wait.Until("two are silent", async () => await DemoPage.Text(page, "#fact-up") == "1 of 3");
+        await Wait.Until("two are silent", async () => await Text(page, "#fact-up") == "1 of 3");
 
         await page.FillAsync("#key", "alone");
         await page.ClickAsync("button[value=set]");
 
         await Wait.Until("the write has failed", async () =>
-            await DemoPage.Text(page, "#result") is var result
+            await Text(page, "#result") is var result
             && (result.StartsWith("Not committed: ", StringComparison.Ordinal)
                 || result.StartsWith("Outcome unknown: ", StringComparison.Ordinal)));
     }
@@ -280,7 +234,7 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
                 Assert.True(await page.EvaluateAsync<int>("() => document.documentElement.scrollWidth") <= width);
                 if (name == "desktop")
                     await FitsWithoutScrolling(page);
-                await DemoPage.Shoot(page, $"{name}-{(dark ? "dark" : "light")}", whole: width < 1000);
+                await Shoot(page, $"{name}-{(dark ? "dark" : "light")}", whole: width < 1000);
                 await page.Context.CloseAsync();
             }
         }
@@ -313,10 +267,6 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
         Assert.Equal(0, await page.Locator("#ring .dots > *").CountAsync());
     }
 
-    private static async Task FitsWithoutScrolling(IPage page) => Assert.True(
-        await page.EvaluateAsync<bool>("() => document.documentElement.scrollHeight <= innerHeight"),
-        "three nodes do not fit into the window");
-
     private static async Task Write(IPage page, string key, string value)
     {
         await page.FillAsync("#key", key);
@@ -327,27 +277,16 @@ public sealed class DashboardSpecs(DemoPage demo) : IClassFixture<DemoPage>
             // On a busy machine a user would try again.
             if (await page.Locator("#result.bad").CountAsync() > 0)
                 await page.ClickAsync("button[value=set]");
-            return (await DemoPage.Text(page, "#result")).StartsWith(
+            return (await Text(page, "#result")).StartsWith(
                 $"{key} = {value}, committed at index", StringComparison.Ordinal);
         });
     }
 
-    private static string Row(string node, string part) => $".row[data-node='{node}'] {part}";
-
-    private static async Task<long> Term(IPage page) => long.Parse(await DemoPage.Text(page, "#fact-term"), null);
+    private static async Task<long> Term(IPage page) => long.Parse(await Text(page, "#fact-term"), null);
 
     private static async Task<string> Follower(IPage page)
     {
-        var leader = await DemoPage.Text(page, "#fact-leader");
+        var leader = await Text(page, "#fact-leader");
         return Enumerable.Range(1, 3).Select(n => $"node-{n}").First(name => name != leader);
-    }
-
-    private static async Task<string> FirstEvent(Uri address)
-    {
-        using var http = new HttpClient();
-        using var reader = new StreamReader(await http.GetStreamAsync(address));
-        await reader.ReadLineAsync();
-        await reader.ReadLineAsync();
-        return await reader.ReadLineAsync() ?? "";
     }
 }

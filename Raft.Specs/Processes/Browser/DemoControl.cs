@@ -39,6 +39,7 @@ internal sealed class DemoControl : IDisposable
         }
         await Order(HttpMethod.Post, "/split/");
         await Order(HttpMethod.Post, "/slow/1");
+        await AllAnswer();
     }
 
     private async Task<DemoStateBody> Order(HttpMethod method, string path)
@@ -56,10 +57,15 @@ internal sealed class DemoControl : IDisposable
     private async Task<DemoAccess> Access()
     {
         // The demo says that it runs when a majority has a leader. The others may need a moment more.
-        foreach (var node in _nodes)
-            await Wait.Until($"{node} answers", () => Answers(node));
+        await AllAnswer();
         var page = await _http.GetFromJsonAsync(new Uri(_nodes[0], "/v1/dashboard"), FeedJson.Bodies.DashboardBody);
         return page!.Demo!;
+    }
+
+    private async Task AllAnswer()
+    {
+        foreach (var node in _nodes)
+            await Wait.Until($"{node} answers", () => Answers(node));
     }
 
     private async Task<bool> Answers(Uri node)

@@ -1,4 +1,7 @@
+using System.Text.Json;
 using Microsoft.Playwright;
+using Raft.AspNetCore;
+using Raft.Host.Api;
 using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Browser;
@@ -43,8 +46,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     {
         if (BrowserFactAttribute.Path is not { } browser)
             return;
-        _demo = HostProcess.Start(
-            ["demo", "--nodes", "3", "--data", _data, "--port-offset", $"{_offset}", .. More]);
+        await StartDemo();
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(new()
         {
@@ -52,9 +54,6 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
             Args = Switches,
             Timeout = (float)MaxWait.TotalMilliseconds,
         });
-        await Wait.Until(
-            "the demo runs", () => Task.FromResult(_demo.Output.Contains("Ctrl-C stops", StringComparison.Ordinal)));
-        _hand = new DemoControl([AddressOf(1), AddressOf(2), AddressOf(3)]);
     }
 
     public async Task DisposeAsync()
@@ -62,14 +61,30 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
         if (_browser is not null)
             await _browser.DisposeAsync();
         _playwright?.Dispose();
-        if (_demo is not null)
-        {
-            _demo.CloseInput();
-            _demo.Signal("TERM");
-            await _demo.Exit(MaxWait);
-            await _demo.DisposeAsync();
-        }
+        await StopDemo();
         _data.Dispose();
+    }
+
+    /// <summary>Starts the demo, always with the same ports and data.</summary>
+    public async Task StartDemo()
+    {
+        _demo = HostProcess.Start(
+            ["demo", "--nodes", "3", "--data", _data, "--port-offset", $"{_offset}", .. More]);
+        await Wait.Until("the demo runs", () => _demo.Output.Contains("Ctrl-C stops", StringComparison.Ordinal));
+        _hand?.Dispose();
+        _hand = new DemoControl([AddressOf(1), AddressOf(2), AddressOf(3)]);
+    }
+
+    /// <summary>Stops the demo, and leaves the browser open.</summary>
+    public async Task StopDemo()
+    {
+        if (_demo is null)
+            return;
+        _demo.CloseInput();
+        _demo.Signal("TERM");
+        await _demo.Exit(MaxWait);
+        await _demo.DisposeAsync();
+        _demo = null;
     }
 
     /// <inheritdoc/>
@@ -121,14 +136,72 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     public Task Start(string node) => _hand!.Start(node);
 
     /// <summary>The state of the processes in the demo.</summary>
-    internal Task<Raft.Host.Api.DemoStateBody> State() => _hand!.State();
+    internal Task<DemoStateBody> State() => _hand!.State();
 
     /// <summary>The current text of an element.</summary>
     public static async Task<string> Text(IPage page, string selector) =>
         await page.Locator(selector).TextContentAsync() ?? "";
 
+    /// <summary>Waits until an element has a text.</summary>
+    public static Task Shows(IPage page, string selector, string text) => Assertions.Expect(page.Locator(selector))
+        .ToContainTextAsync(text, new() { Timeout = (float)MaxWait.TotalMilliseconds });
+
+    /// <summary>The selector of a part of a node's row among the logs.</summary>
+    public static string Row(string node, string part) => $".row[data-node='{node}'] {part}";
+
+    /// <summary>Waits until the browser has stored the page and all its files.</summary>
+    public static Task IsStored(IPage page) => Wait.Until("the browser keeps the page", () => page.EvaluateAsync<bool>(
+        """
+        async () => {
+          const files = performance.getEntriesByType("resource").map((file) => file.name)
+            .filter((name) => name.includes("/dashboard/"));
+          return (await Promise.all(["/", ...files].map((file) => caches.match(file)))).every(Boolean);
+        }
+        """));
+
+    /// <summary>Chooses a speed on the page, waits until all nodes have it and one leader, and returns that.</summary>
+    public async Task<string> SlowDown(IPage page, int factor)
+    {
+        await page.ClickAsync($"input[name=slow][value='{factor}']");
+        var states = await Wait.For(
+            $"all nodes are {factor} times slower and have one leader",
+            () => Task.WhenAll(Enumerable.Range(1, 3).Select(StateOf)),
+            all => all.All(state => state?.Leader is { } leader && leader == all[0]?.Leader && state.Slow == factor));
+        return states[0]!.Leader!;
+    }
+
+    /// <summary>Replays the page's recording, or an opened one, step by step from its beginning.</summary>
+    internal static async Task<ReplayStep[]> Steps(IPage page)
+    {
+        await Shows(page, "#mode", "replay");
+        return JsonSerializer.Deserialize<ReplayStep[]>(await page.EvaluateAsync<string>("""
+            async () => {
+              const one = (selector) => document.querySelector(selector);
+              const all = (selector) => [...document.querySelectorAll(selector)];
+              const steps = [];
+              one("#position").value = 0;
+              one("#position").dispatchEvent(new Event("input"));
+              while (steps.at(-1)?.Note !== "The recording ends here.") {
+                one("#step").click();
+                while (!one("#ring .node"))
+                  await new Promise(requestAnimationFrame);
+                steps.push({
+                  Note: one("#tape-note").textContent, Header: one("#fact-leader").textContent,
+                  Leaders: all("#ring .leader").map((node) => node.dataset.node), Cuts: all("#ring .cut").length,
+                });
+              }
+              return JSON.stringify(steps);
+            }
+            """))!;
+    }
+
     /// <summary>The address of the HTTP API of a node.</summary>
     public Uri AddressOf(int node) => new($"http://127.0.0.1:{8000 + _offset + node}");
+
+    /// <summary>Fails if the page is higher than its window.</summary>
+    public static async Task FitsWithoutScrolling(IPage page) => Assert.True(
+        await page.EvaluateAsync<bool>("() => document.documentElement.scrollHeight <= innerHeight"),
+        "three nodes do not fit into the window");
 
     /// <summary>Makes a screenshot of the page.</summary>
     public static Task Shoot(IPage page, string name, bool whole = false) =>
@@ -138,6 +211,16 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     public static void ShowInReadme(string name) => File.Copy(
         Path.Combine(Pictures, $"{name}.png"),
         Path.Combine(Repository.Root, "Raft.Actors", "AspNetCore", "Dashboard", "dashboard.png"), overwrite: true);
+
+    private async Task<FeedState?> StateOf(int node)
+    {
+        using var http = new HttpClient();
+        using var reader = new StreamReader(await http.GetStreamAsync(new Uri(AddressOf(node), "/v1/events")));
+        await reader.ReadLineAsync();
+        await reader.ReadLineAsync();
+        var first = await reader.ReadLineAsync();
+        return JsonSerializer.Deserialize(first!["data: ".Length..], FeedJson.Bodies.FeedFrame)!.State;
+    }
 
     private static string MakePictures()
     {
@@ -149,3 +232,10 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
             folder?.FullName ?? AppContext.BaseDirectory, "TestResults", "dashboard")).FullName;
     }
 }
+
+/// <summary>What the page shows after one step of a replay.</summary>
+/// <param name="Note">What has happened in the step.</param>
+/// <param name="Header">The leader in the page's header.</param>
+/// <param name="Leaders">The leaders in the ring.</param>
+/// <param name="Cuts">The number of broken links in the ring.</param>
+internal sealed record ReplayStep(string Note, string Header, IReadOnlyList<string> Leaders, int Cuts);

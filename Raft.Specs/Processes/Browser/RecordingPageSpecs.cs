@@ -63,6 +63,75 @@ public sealed class RecordingPageSpecs(DemoPage demo) : IClassFixture<DemoPage>
 
     [BrowserFact]
     [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_steps_of_an_election_are_in_order_although_its_events_arrived_in_another_one()
+    {
+        var page = await demo.Open();
+        var recording = await page.EvaluateAsync<string>("""
+            () => {
+              const role = (role, term, leader) => ({ kind: "role", role, term, leader });
+              const send = (kind, to, term) => ({ kind, to, term, ok: true });
+              const state = { role: "follower", term: 1, log: [] };
+              const a = [role("canvassing", 1), send("preVote", "b", 2), role("candidate", 2), send("vote", "b", 2)];
+              const b = [send("preVoteReply", "a", 1), send("voteReply", "a", 2), role("follower", 2, "a")];
+              return [
+                { raftRecording: 1, nodes: ["a", "b", "c"] },
+                ...["a", "b"].map((node) => ({ t: 1000, node, frame: { state } })),
+                { t: 2000, node: "b", frame: { news: b } },
+                { t: 2020, node: "a", frame: { news: [...a, send("vote", "c", 2), role("leader", 2, "a")] } },
+                ...[1500, 2500, 3500].map((t) => ({ t, node: "c", link: "down" })),
+              ].sort((one, other) => (one.t ?? 0) - (other.t ?? 0)).map((line) => JSON.stringify(line)).join("\n");
+            }
+            """);
+
+        await page.SetInputFilesAsync("#file", new FilePayload
+        {
+            Name = "election.jsonl",
+            MimeType = "text/plain",
+            Buffer = System.Text.Encoding.UTF8.GetBytes(recording),
+        });
+
+        Assert.Equal(
+            [
+                "c is down.", "a starts a pre-vote in term 1.", "a sends b a pre-vote request.",
+                "b grants a its pre-vote.", "a is a candidate in term 2.", "a sends b a vote request.",
+                "b grants a its vote.", "a leads in term 2.", "b follows a in term 2.", "The recording ends here.",
+            ],
+            (await DemoPage.Steps(page)).Select(step => step.Note));
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_recording_keeps_its_keys_and_its_election_for_an_hour_of_heartbeats_or_of_writes()
+    {
+        var page = await demo.Open();
+
+        var kept = await page.EvaluateAsync<string[]>("""
+            async () => {
+              const { Model } = await import("/dashboard/model.js");
+              const { Tape } = await import("/dashboard/tape.js");
+              return [0, 1].map((writes) => {
+                const tape = new Tape(["a"]);
+                const add = (t, news) => tape.add({
+                  t, node: "a", frame: { news, state: { role: "leader", term: 2, log: [], commit: writes * t } },
+                });
+                tape.add({ t: 1000, items: [{ key: "ana" }], total: 1 });
+                add(1000, [{ kind: "role", role: "leader", term: 2 }]);
+                for (let t = 1000; t < 3_600_000; t += 40)
+                  add(t, [{ kind: "append", to: "b", term: 2 }]);
+                const { records, thinUntil } = Tape.read(tape.copy().write());
+                const model = new Model(["a"]);
+                records.forEach((record) => model.apply(record));
+                const size = thinUntil ? "thin" : records.length < 200 ? "small" : "large";
+                return `${model.list.items[0].key}, ${model.events[0].text}, ${size}`;
+              });
+            }
+            """);
+
+        Assert.Equal(["ana, a leads term 2, small", "ana, a leads term 2, thin"], kept);
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_long_terms_after_a_restore_fit_into_the_cells_of_the_log()
     {
         var recording = (await File.ReadAllTextAsync(Release.Of("0.2.0").File("recording.jsonl")))

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using Raft.Specs.Tools.Fixtures;
+using static Raft.Specs.Processes.Browser.DemoPage;
 
 namespace Raft.Specs.Processes.Browser;
 
@@ -35,7 +36,7 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
             Assert.Equal(index, await node.IndexOf(key));
         }
 
-        await DemoPage.Shoot(page, "read-only");
+        await Shoot(page, "read-only");
         Assert.Empty(node.Complaints);
     }
 
@@ -67,6 +68,57 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         Assert.Equal("3"u8.ToArray(), await node.Get("b"));
         await page.ClickAsync("button[value=delete]");
         await Shows(page, "#result", "b is deleted");
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_request_while_another_one_is_on_its_way_is_refused_beside_the_result_of_that()
+    {
+        var page = await node.Open();
+
+        await page.EvaluateAsync("""
+            () => {
+              for (const key of [" ", "second"]) {
+                document.getElementById("key").value = key;
+                document.getElementById("form").requestSubmit();
+              }
+            }
+            """);
+
+        await Shows(page, "#result.bad", "Not sent: set second. An earlier request was on its way. ␣ = , committed");
+        await Shows(page, "#items", "␣");
+        await node.Delete("%20");
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task The_question_before_a_value_is_replaced_leaves_no_entry_in_the_log()
+    {
+        await node.Put("c", "1"u8.ToArray());
+        var page = await node.Open();
+        await page.FillAsync("#key", "c");
+        await page.FillAsync("#value", "unconfirmed");
+
+        await page.ClickAsync("button[value=set]");
+        await Shows(page, "#result", "Nothing was written.");
+
+        await node.Put("c", "later"u8.ToArray());
+        await page.Locator("#rows .cell[title*='c = later']").WaitForAsync();
+        Assert.Equal(0, await page.Locator("#rows .cell[title*='unconfirmed']").CountAsync());
+    }
+
+    [BrowserFact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_store_that_no_node_has_listed_is_not_called_empty()
+    {
+        var page = await node.Open();
+        await page.Context.RouteAsync("**/v1/events", route => route.AbortAsync());
+
+        await page.ReloadAsync();
+
+        await Shows(page, "#story", "No node responds.");
+        Assert.False(await page.IsVisibleAsync("#empty"));
+        Assert.Equal("", await Text(page, "#listed"));
     }
 
     [BrowserFact]
@@ -106,12 +158,12 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         await page.ClickAsync("#found-items button:text('many/120')");
 
         await Shows(page, "#detail-facts", " of 2 h left");
-        Assert.Equal("third", await DemoPage.Text(page, "#detail-value"));
+        Assert.Equal("third", await Text(page, "#detail-value"));
         Assert.Equal(["second", "1"], await page.Locator("#history td:first-child").AllTextContentsAsync());
         Assert.False(await page.IsVisibleAsync("#detail-edit"));
-        await DemoPage.Shoot(page, "browse");
+        await Shoot(page, "browse");
         await page.SetViewportSizeAsync(390, 844);
-        await DemoPage.Shoot(page, "browse-phone");
+        await Shoot(page, "browse-phone");
         await page.ClickAsync("#browser form button");
         Assert.False(await page.IsVisibleAsync("#browser"));
         Assert.Empty(node.Complaints);
@@ -123,24 +175,24 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
     {
         var page = await node.Open();
         await Shows(page, "#fact-size", "of 256 KiB");
-        Assert.Matches(@"^\d+\.\d+\.\d+", await DemoPage.Text(page, ".row .version"));
-        Assert.Equal("", await DemoPage.Text(page, "#problems"));
+        Assert.Matches(@"^\d+\.\d+\.\d+", await Text(page, ".row .version"));
+        Assert.Equal("", await Text(page, "#problems"));
 
         await node.Put("z", Encoding.ASCII.GetBytes(new string('z', 300_000)));
         try
         {
             await Shows(page, "#problems", "raft.max-state-size");
-            await DemoPage.Shoot(page, "full");
+            await Shoot(page, "full");
             await page.ClickAsync("#details");
             await Shows(page, "#health-nodes", "of 256 KiB");
-            await DemoPage.Shoot(page, "nodes");
+            await Shoot(page, "nodes");
         }
         finally
         {
             await node.Delete("z");
         }
 
-        await Wait.Until("the alarm ends", async () => await DemoPage.Text(page, "#problems") == "");
+        await Wait.Until("the alarm ends", async () => await Text(page, "#problems") == "");
     }
 
     [BrowserFact]
@@ -162,9 +214,6 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         Assert.Equal([0, 0, 3], rates);
     }
 
-    private static Task Shows(IPage page, string selector, string text) => Assertions.Expect(page.Locator(selector))
-        .ToContainTextAsync(text, new() { Timeout = (float)ProcessCluster.MaxWait.TotalMilliseconds });
-
     /// <summary>A node with a small quota, and a browser.</summary>
     public sealed class OneNode : IAsyncLifetime, IDisposable
     {
@@ -185,7 +234,7 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
             _http.BaseAddress = new Uri(_cluster.AddressOf(1), "/v1/kv/");
             _playwright = await Playwright.CreateAsync();
             _browser = await _playwright.Chromium.LaunchAsync(
-                new() { ExecutablePath = browser, Args = DemoPage.Switches });
+                new() { ExecutablePath = browser, Args = Switches });
         }
 
         public async Task<IPage> Open()

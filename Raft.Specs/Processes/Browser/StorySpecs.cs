@@ -22,7 +22,8 @@ public sealed class StorySpecs(DemoPage demo) : IClassFixture<DemoPage>
                 }
                 for (const node of down)
                   model.apply({ t: 1001, node, link: "down" });
-                return story(model, { paused: new Set(), side: new Set(), isolated: new Set(isolated) });
+                model.apply({ t: 1001, faults: { isolated } });
+                return story(model);
               };
               return [
                 tell(["leader", "follower", "follower"], ["node-1"]),
@@ -35,6 +36,27 @@ public sealed class StorySpecs(DemoPage demo) : IClassFixture<DemoPage>
         Assert.StartsWith("node-1 leads term 1 but is cut off, so it can commit nothing.", told[0]);
         Assert.StartsWith("node-1 is cut off. No leader. Each arc is an election timer.", told[1]);
         Assert.StartsWith("node-1 and node-2 are down. 1 of 3 nodes is not a majority:", told[2]);
+    }
+
+    [BrowserFact]
+    public async Task The_sentence_names_the_reason_that_the_node_gives_for_its_pre_vote()
+    {
+        var page = await demo.Open();
+
+        var told = await page.EvaluateAsync<string>("""
+            async () => {
+              const { Model } = await import("/dashboard/model.js");
+              const { story } = await import("/dashboard/story.js");
+              const model = new Model(["a", "b", "c"]);
+              for (const node of ["a", "b"])
+                model.apply({ t: 1000, node, frame: { state: { role: "follower", term: 1, log: [] } } });
+              const news = [{ kind: "role", role: "canvassing", term: 1, reason: "the connection to leader c broke" }];
+              model.apply({ t: 1001, node: "a", frame: { news } });
+              return story(model);
+            }
+            """);
+
+        Assert.StartsWith("a has started a pre-vote, because the connection to leader c broke.", told);
     }
 
     [BrowserFact]
@@ -55,7 +77,7 @@ public sealed class StorySpecs(DemoPage demo) : IClassFixture<DemoPage>
                 model.apply({ t: 1000, node, link: "down" });
               for (let t = 1000; t <= 9000; t += 1000)
                 model.apply({ t, node: "node-1", frame: { state } });
-              return story(model, null, new Map(names.map((name) => [name, `https://${name}:8001`])));
+              return story(model, new Map(names.map((name) => [name, `https://${name}:8001`])));
             }
             """);
 
