@@ -25,13 +25,15 @@ public sealed class FrozenFillSpecs
 
         var group = RaftGroups.Get(system).Start(FrozenStockroom.Group, () => new Successor(version));
         var client = group.Client.For<Successor>(Wait.Limit);
-        await Wait.For("no fill runs", () => client.Versions(), versions => versions.Fills == 0);
+        await Wait.Until("the leader has ended the fill", () => isFinished || IsNamed());
         var rows = await client.Read(new AllLabelled());
-        var named = group.Problems().Any(problem => problem.Remedy.Contains("--accept-fill items.Label"));
+        var named = IsNamed();
         await system.Terminate();
 
         Assert.Equal(File.ReadLines(Path.Combine(frozen, "rows.txt")), rows.Select(row => $"{row}"));
         Assert.Equal(!isFinished, named);
+
+        bool IsNamed() => group.Problems().Any(problem => problem.Remedy.Contains("--accept-fill items.Label"));
     }
 
     [RaftType("labelled")] private sealed record AllLabelled : IRaftQuery<RaftList<Labelled>>;
