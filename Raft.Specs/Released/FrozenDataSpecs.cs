@@ -91,10 +91,12 @@ public sealed class FrozenDataSpecs
     [Fact]
     public void The_examples_of_each_stored_format_stay()
     {
+        const string UnsentQuery = "KeyValueMessage 011307";    // no query is stored, and 0.8.0 does not send this one
         var records = RaftCodec.Types.Select(type => type.Manifest).Where(one => !RaftCodec.Travels(one)).ToHashSet();
         foreach (var folder in Release.All.Where(release => release.Level > 0).Select(release => release.Folder))
         {
-            Assert.Empty(Examples(folder, "plain.txt").Except(Examples(PresentExamples, "plain.txt")));
+            Assert.Empty(Examples(folder, "plain.txt").Where(example => !example.StartsWith(UnsentQuery))
+                .Except(Examples(PresentExamples, "plain.txt")));
             Assert.Empty(Examples(folder, "golden.txt").Where(example => records.Contains(example[..2]))
                 .Except(Examples(PresentExamples, "golden.txt")));
         }

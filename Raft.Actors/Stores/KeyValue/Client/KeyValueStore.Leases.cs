@@ -7,8 +7,6 @@ namespace Raft.Actors.Client;
 // Leases.
 public sealed partial class KeyValueStore
 {
-    // Negative ids need feature level 4. Until the log has it, their command is refused, so they share none with
-    // others.
     private readonly LeaseRenewals _renewals = new(client);
     private readonly long _begun = client.Time.GetTimestamp();
     private readonly LeaseClock _clock = new();

@@ -43,7 +43,7 @@ public class RoundTripSpecs
         var types = typeof(PeerMessage).Assembly.GetTypes()
             .Where(t => t.Namespace == typeof(PeerMessage).Namespace && t is { IsClass: true, IsAbstract: false })
             .Where(t => (t.IsNestedPublic || !t.IsNested) && !t.IsSubclassOf(typeof(Exception)) && !Parts.Contains(t)
-                && !Local.Contains(t) && !t.IsSubclassOf(typeof(Attribute)))
+                && !Local.Contains(t) && !t.IsSubclassOf(typeof(Attribute)) && !t.IsSubclassOf(typeof(Stream)))
             .OrderBy(t => t.FullName, StringComparer.Ordinal)
             .ToList();
 
