@@ -47,7 +47,7 @@ public sealed class Inventory : RaftMachine<Stock>
         Command((AddStock add) =>
         {
             var name = $"delivery/{Name(add.Delivery)}";
-            var receipt = new Receipt(Name(add.Sku), Positive(add.Amount) * Positive(add.PackSize));
+            var receipt = new Receipt(Short(add.Sku), Positive(add.Amount) * Positive(add.PackSize));
             if (State.Receipts.TryGetValue(name, out var first))
                 return Repeat(first, receipt);
             Keep(name, receipt);
@@ -109,9 +109,13 @@ public sealed class Inventory : RaftMachine<Stock>
         number > 0 ? number : throw new CommandFailedException("a number is not positive");
 
     // Only the names of receipts have a slash, so their timers cannot replace that of an order.
-    private static string Name(string text) => text is { Length: > 0 and <= LongestName } && !text.Contains('/')
+    private static string Name(string text) => !Short(text).Contains('/')
         ? text
-        : throw new CommandFailedException("a name is empty, is too long, or has a slash");
+        : throw new CommandFailedException("the name of a delivery or an order has a slash");
+
+    private static string Short(string text) => text is { Length: > 0 and <= LongestName }
+        ? text
+        : throw new CommandFailedException("a name is empty or too long");
 
     private static string ShipmentOf(string order) => $"shipment/{order}";
 
