@@ -18,7 +18,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit
     private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     [Theory]
-    [InlineData("4MiB", "32000b", "")]
+    [InlineData("4MiB", "32000b", "null")]
     [InlineData("64000b", "4MiB", "a secret of sixteen bytes")]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Every_caller_gets_the_whole_answer_or_a_true_one(string nodeFrame, string frame, string secret)
@@ -59,7 +59,7 @@ public sealed class LargeAnswerOverRemoteSpecs : TestKit
 
     private static string Settings(string frame, string secret) => $$"""
         akka.remote.dot-netty.tcp.maximum-frame-size = {{frame}}
-        raft.secret.text = "{{secret}}"
+        raft.secret.text = {{secret}}
         raft { max-command-size = 8KiB, batch.max-size = 8KiB, snapshot.chunk-size = 8KiB }
         """;
 
