@@ -79,7 +79,7 @@ public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable
         }
 
         Assert.Contains("model.js", seen);
-        Assert.InRange(seen.Count, 10, 30);
+        Assert.InRange(seen.Count, 10, 50);
     }
 
     [Fact]

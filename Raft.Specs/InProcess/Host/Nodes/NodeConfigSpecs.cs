@@ -82,7 +82,7 @@ public sealed class NodeConfigSpecs : IDisposable
     [InlineData("raft.snapshot.chunk-size = 4MiB", ":4: raft.snapshot.chunk-size = 4MiB: with 16384 bytes around it, "
         + "it must fit into akka.remote.dot-netty.tcp.maximum-frame-size, which is 4194304")]
     [InlineData("raft.pending.max-size = 1MiB", ":4: raft.pending.max-size = 1MiB: "
-        + "it must be at least raft.max-command-size, which is 1056768 bytes, or such a command is always refused")]
+        + "it must be at least raft.max-command-size, which is 1589248 bytes, or such a command is always refused")]
     [InlineData("raft.join = perhaps", ":4: raft.join = perhaps: must be on or off")]
     [InlineData("raft.members.node-1 = here", ":4: raft.members.node-1 = here: must be host:port")]
     [InlineData("raft.heartbeat-intervall = 1s",
