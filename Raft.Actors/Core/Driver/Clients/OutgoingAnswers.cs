@@ -124,7 +124,9 @@ internal sealed class OutgoingAnswers(AnswerMemory memory, int frameBytes, Rando
     private string NoRoom =>
         $"large results wait for their callers, and this node has {memory.Budget} bytes for them: try again later";
 
-    private static bool ReadsParts(ClientCall call) => call.Call != 0;
+    /// <summary>The writer of a log backup is no client. It fetches no parts, but asks for the next page.</summary>
+    private static bool ReadsParts(ClientCall call) =>
+        call is { Call: not 0, Request: not ReadLog { Stored: not null } };
 
     private static bool Counts(ClientCall call) => ReadsParts(call) && call.Request is ClientCommand or ClientRead;
 

@@ -286,6 +286,16 @@ public sealed class LargeAnswerSpecs
     }
 
     [Fact]
+    public void The_writer_of_a_log_backup_gets_a_page_and_no_offer_of_parts()
+    {
+        var call = new ClientCall(1, new ReadLog(1, ReadLog.MaxCount) { Stored = default(LogCursor) }, 0);
+        var entry = new LogEntry { Index = 1, Term = 1, Kind = EntryKind.Command, Payload = ResultOf(MiB) };
+        var page = new LogPage(1, 1, 1, [entry]);
+
+        Assert.Same(page, new LargeAnswerWorld(frame: 4 * MiB).Node.Answer("writer", call, page, _ => 500, default));
+    }
+
+    [Fact]
     public void The_two_pieces_of_an_answer_are_its_message()
     {
         for (var seed = 0; seed < 200; seed++)
