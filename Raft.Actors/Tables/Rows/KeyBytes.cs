@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Actors.Machines;
 
@@ -119,8 +118,7 @@ internal static class KeyBytes
     };
 
     /// <summary>Reads an atom. Unlike the methods of its element, this keeps half of a surrogate pair.</summary>
-    public static T Read<T>(JsonElement value) =>
-        value.Deserialize((JsonTypeInfo<T>)AtomJson.Default.GetTypeInfo(typeof(T))!)!;
+    public static T Read<T>(JsonElement value) => value.Deserialize(AtomJson.Of<T>())!;
 
     // NaN comes first, and the two zeros are one key.
     private static long Rank(double number) =>
