@@ -33,6 +33,9 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     /// </summary>
     public const int OldestLibrary = 3;
 
+    /// <summary>The library's level of version 0.9.0. Its stored forms and rules apply from this level on.</summary>
+    public const int SafeDefaults = 4;
+
     /// <summary>
     /// The state machine's level of every log with tables. No <c>RaftMachine</c> of any version reaches it, so none
     /// takes such a log for its own.
@@ -40,7 +43,7 @@ internal readonly record struct FeatureLevel(int Machine, int Library)
     public const int Tables = 7_000_001;
 
     /// <summary>The highest level of the library that this version knows.</summary>
-    public const int KnownLibrary = 3;
+    public const int KnownLibrary = SafeDefaults;
 
     /// <summary>
     /// In a log: the level of the successor that was activated last, or 0. <see cref="Machine"/> alone does not tell,
