@@ -141,9 +141,9 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
 
     /// <summary>The serializer names the type that it wanted, but not how to write one.</summary>
     private static string WithForm(string problem) =>
-        problem.Contains("DateTime", StringComparison.Ordinal)
+        problem.Contains("System.DateTime", StringComparison.Ordinal)
             ? $"{problem.TrimEnd('.')}. Write a time with a T and its zone, such as \"2027-01-31T14:05:00Z\""
-        : problem.Contains("Int", StringComparison.Ordinal)
+        : problem.Contains("System.Int", StringComparison.Ordinal)
             ? $"{problem.TrimEnd('.')}. Write a whole number without quotes and without a fraction, such as 6"
         : problem;
 

@@ -23,11 +23,12 @@ internal sealed class HistoryFolder
     private readonly StepProgress _progress;
     private readonly CancellationToken _cancel;
     private string[] _listed = [];
+    private string? _opened, _missed;           // since the listing: the last file that was read, and one that was gone
 
     private HistoryFolder(ParseResult line, string path, string scratch, CancellationToken cancel)
     {
         (_line, _path, _progress, _cancel) = (line, path, new(text => Verb.WriteError(line, text)), cancel);
-        Files = new(name => Watched(BackupOptions.Open(Path.Combine(path, name))), scratch, _progress.Begin);
+        Files = new(Open, scratch, _progress.Begin);
         Listing = List();
         foreach (var damage in Listing.Damaged.Take(MostShownDamage))
             Verb.WriteError(line, damage);
@@ -38,9 +39,6 @@ internal sealed class HistoryFolder
     public HistoryFiles Files { get; }
 
     public BackupListing Listing { get; private set; }
-
-    /// <summary>A backup or a log file that was listed and is gone, or null.</summary>
-    private string? Deleted => Array.Find(_listed, name => !File.Exists(Path.Combine(_path, name)));
 
     /// <summary>Does some work on a folder. Returns <paramref name="ifStopped"/> if the operator ends it.</summary>
     /// <exception cref="UsageException">Its files do not allow it, or cannot be read.</exception>
@@ -62,7 +60,7 @@ internal sealed class HistoryFolder
         {
             return ifStopped;
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException && folder?.Deleted is { } gone)
+        catch (Exception failure) when (folder?.DeletedFileBehind(failure) is { } gone)
         {
             throw new UsageException(
                 $"{path}: {failure.Message.TrimEnd('.')}. The rotation of the backups has deleted {gone} while this "
@@ -88,7 +86,7 @@ internal sealed class HistoryFolder
     /// <summary>Lists the folder again if the rotation has deleted files since, and returns whether it has.</summary>
     public bool FollowRotation()
     {
-        if (Deleted is null)
+        if (!Array.Exists(_listed, IsGone))
             return false;
         Listing = List();
         return true;
@@ -167,8 +165,33 @@ internal sealed class HistoryFolder
     {
         _progress.Begin("listing the files", long.MaxValue);
         _listed = [.. Directory.GetFiles(_path).Select(Path.GetFileName).OfType<string>().Where(BackupListing.IsOurs)];
-        return new(_listed, Files);
+        var listing = new BackupListing(_listed, Files);
+        (_opened, _missed) = (null, null);
+        return listing;
     }
+
+    private WatchedStream Open(string name)
+    {
+        try
+        {
+            return Watched(BackupOptions.Open(Path.Combine(_path, _opened = name)));
+        }
+        catch (FileNotFoundException)
+        {
+            _missed = name;
+            throw;
+        }
+    }
+
+    /// <summary>The file whose deletion explains a failure, or null. On a file server it ends a read too.</summary>
+    private string? DeletedFileBehind(Exception failure) => failure switch
+    {
+        InvalidDataException => _missed,
+        IOException when _opened is not null && IsGone(_opened) => _opened,
+        _ => null,
+    };
+
+    private bool IsGone(string name) => !File.Exists(Path.Combine(_path, name));
 
     private Backup Roll(ShardHistory shard, long since, long last, RestorePoint point, Action<int, LoggedCommand>? add)
     {

@@ -59,6 +59,16 @@ public sealed class LiveFolderSpecs : HistoryBench, IDisposable
     }
 
     [Fact]
+    public async Task Another_failure_is_not_blamed_on_it()
+    {
+        var full = await Assert.ThrowsAsync<UsageException>(
+            () => AfterRotation(_ => throw new IOException("No space left on device")));
+
+        Assert.DoesNotContain("rotation", full.Message);
+        Assert.Contains("TMPDIR", full.Message);
+    }
+
+    [Fact]
     public async Task A_restore_of_a_later_time_does_not_notice_it() =>
         Assert.Equal(ExitCode.Done, await AfterRotation(folder => RestoreAt(folder, 207)));
 
