@@ -35,9 +35,10 @@ builder.Services.AddAuthorizationBuilder()
 
 var app = builder.Build();
 app.MapHealth("live", "ready");
-app.MapPost("/wallets/{name:maxlength(64)}", (string name, int amount, string? id, IRaftClient<Balances> wallets) =>
+// A key that can be any text belongs into the query string. In a path, a slash would arrive as %2F.
+app.MapPost("/wallet", (string name, int amount, string? id, IRaftClient<Balances> wallets) =>
     wallets.TrySend(new TopUp(id, name, amount)).ToHttpResult(Balance));
-app.MapGet("/wallets/{name}", (string name, IRaftClient<Balances> wallets) =>
+app.MapGet("/wallet", (string name, IRaftClient<Balances> wallets) =>
     wallets.TryRead(new BalanceOf(name)).ToHttpResult(Balance));
 app.MapRaft("/raft").RequireAuthorization("operators");
 app.RunOrExplain();
