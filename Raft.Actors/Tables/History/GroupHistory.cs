@@ -28,8 +28,8 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
     public bool HasTables => Shards.Exists(one => one.HasTables) || Shards.Count == 0;
 
     /// <summary>The ranges of time that all shards prove.</summary>
-    public List<(long FromMs, long ToMs)> Times => Shards.Count == 0 ? [] : Shards.Select(shard => shard.Timeline.Times)
-        .Aggregate((some, others) =>
+    public List<(long FromMs, long ToMs)> Times => Shards.Count == 0 || Fork is not null ? []
+        : Shards.Select(shard => shard.Timeline.Times).Aggregate((some, others) =>
         [
             .. from one in some
                from other in others
@@ -40,10 +40,13 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
 
     /// <summary>The latest of those, as a part of a sentence.</summary>
     public string TimesInWords => Shards.Count == 0 ? "nothing, because it has no full backup yet"
+        : Fork is not null ? "nothing, because its files contradict each other"
         : Times is not [_, ..] times ? "no time, at most positions and latest"
         : (times.Count > MostShownRanges ? "… and " : "") + string.Join(
             " and ", times.TakeLast(MostShownRanges)
                 .Select(range => $"{RestorePoint.TextOf(range.FromMs)} to {RestorePoint.TextOf(range.ToMs)}"));
+
+    private string? Fork => Shards.Select(shard => shard.Fork).OfType<string>().FirstOrDefault();
 
     public static string IdOf(List<long> ids) =>
         $"{(ids is [var only] ? only : (long)ids.Aggregate(FieldHash.Empty, (hash, id) => hash.And(id)).Value):x16}";
@@ -57,6 +60,8 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
     /// <exception cref="InvalidDataException">The files do not prove that moment. The message has the cause.</exception>
     public List<long> IndexesAt(RestorePoint moment, List<long>? since = null)
     {
+        if (Fork is { } fork)
+            throw new InvalidDataException(fork);
         try
         {
             if (Shards.Count == 0)

@@ -19,13 +19,15 @@ internal sealed class ShardHistory
     private readonly HistoryFiles _files;
     private readonly List<StoredBackup> _backups;
     private readonly List<LogSection> _sections;
+    private readonly Lazy<string?> _fork;
 
     /// <param name="files">The folder.</param>
     /// <param name="backups">At least one.</param>
     /// <param name="sections">Those of the same history.</param>
     public ShardHistory(HistoryFiles files, IEnumerable<StoredBackup> backups, IEnumerable<LogSection> sections) =>
-        (_files, _backups, _sections) = (
-            files, [.. backups.OrderBy(one => one.Index)], [.. sections.OrderBy(one => (one.After, one.Last))]);
+        (_files, _backups, _sections, _fork) = (
+            files, [.. backups.OrderBy(one => one.Index)], [.. sections.OrderBy(one => (one.After, one.Last))],
+            new(FindFork));
 
     /// <summary>The record of one of its backups.</summary>
     public LedgerSnapshot Record => _backups[^1].Record;
@@ -51,6 +53,14 @@ internal sealed class ShardHistory
     public List<LogSpan> Spans => field ??= FindSpans();
 
     public Timeline Timeline => field ??= new(this);
+
+    /// <summary>
+    /// Names two files that contradict each other, or is null. Data that was put back to an earlier copy keeps the name
+    /// of its history, so a target then gets the files of two logs, and any position may mean either.
+    /// </summary>
+    public string? Fork => _fork.Value;
+
+    private ILookup<long, StoredBackup> BackupsAt => field ??= _backups.ToLookup(one => one.Index);
 
     /// <summary>For each index at which sections end, one of them for each entry that they claim there.</summary>
     private ILookup<long, LogSection> Ends => field ??=
@@ -116,17 +126,48 @@ internal sealed class ShardHistory
             : $"the log of {Name} ends at position {PositionAt(end)}. Its next file may not be written yet");
     }
 
-    public IEnumerable<LogEntry> Entries(LogSection section)
+    public IEnumerable<LogEntry> Entries(LogSection section) => Read(section).Select(
+        entry => Contradiction(section, entry) is { } fork ? throw new InvalidDataException(fork) : entry);
+
+    private IEnumerable<LogEntry> Read(LogSection section)
     {
         using var file = section.Last > section.After ? _files.Open(section.File) : Stream.Null;
         foreach (var entry in LogFile.EntriesOf(section, file))
-        {
-            if (Ends[entry.Index].FirstOrDefault(end => end.Check != LogFile.CheckOf(entry)) is { } other)
-                throw new InvalidDataException(
-                    $"{section.File} and {other.File} have different entries at position {PositionAt(entry.Index)} of "
-                    + $"{Name}, so it has lost entries, or its data has been put back to an earlier copy. Separate "
-                    + "the files from before and after that into two folders");
             yield return entry;
+    }
+
+    /// <summary>Compares an entry with the log files and the backups that end at it.</summary>
+    private string? Contradiction(LogSection section, LogEntry entry) =>
+        (Ends[entry.Index].FirstOrDefault(end => end.Check != LogFile.CheckOf(entry))?.File
+            ?? BackupsAt[entry.Index].FirstOrDefault(backup => backup.Record.Snapshot is var last
+                && (last.Term, last.ClockMs) != (entry.Term, entry.ClockMs))?.File) is { } other
+            ? $"{section.File} and {other} have different entries at position {PositionAt(entry.Index)} of {Name}, so "
+                + "it has lost entries, or its data has been put back to an earlier copy. Separate the files from "
+                + "before and after that into two folders"
+            : null;
+
+    /// <summary>Reads only the few sections within which another file ends.</summary>
+    private string? FindFork()
+    {
+        SortedSet<long> ends = [.. Ends.Select(some => some.Key)];
+        SortedSet<long> compared =
+            [.. BackupsAt.Select(some => some.Key), .. Ends.Where(some => some.Count() > 1).Select(some => some.Key)];
+        return _sections.Where(one => Has(ends, one.After + 1, one.Last - 1) || Has(compared, one.After + 1, one.Last))
+            .Select(ContradictionIn).OfType<string>().FirstOrDefault();
+
+        static bool Has(SortedSet<long> all, long first, long last) =>
+            first <= last && all.GetViewBetween(first, last).Count > 0;
+    }
+
+    private string? ContradictionIn(LogSection section)
+    {
+        try
+        {
+            return Read(section).Select(entry => Contradiction(section, entry)).OfType<string>().FirstOrDefault();
+        }
+        catch (Exception broken) when (broken is InvalidDataException or FileNotFoundException)
+        {
+            return null;                        // it matters only to a command that needs this file
         }
     }
 

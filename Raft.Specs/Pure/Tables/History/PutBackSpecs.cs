@@ -36,9 +36,13 @@ public sealed class PutBackSpecs : HistoryBench
     public void It_goes_on_if_the_group_has_the_last_entry_of_the_backup() =>
         Assert.True(CopyFrom(_stored, Log, Stream.Null).IsComplete);
 
-    [Fact]
-    public void Files_of_both_logs_are_refused_as_they_come_from_a_target_that_the_writer_cannot_read()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Files_of_both_logs_are_refused_as_they_come_from_a_target_that_the_writer_cannot_read(bool needsNoLog)
     {
+        if (needsNoLog)
+            BackUp(7);
         using var file = new MemoryStream();
         file.Write(LogFile.FirstLine);
         var copy = CopyFrom(new(_stored.History, 2), Other(4), file);
@@ -46,6 +50,19 @@ public sealed class PutBackSpecs : HistoryBench
         Folder.Add(8000, LogFile.Extension, file.ToArray());
 
         Assert.Contains("different entries at position 4", Refusal(() => Folder.RollTo(Stored, RestorePoint.Latest)));
+        Assert.Empty(Stored.Times);
+    }
+
+    [Fact]
+    public void So_is_a_full_backup_of_the_second_log_before_it_has_any_log_file()
+    {
+        BackUp(7);
+        var first = Folder.Backups[^1].Records[0];
+        using var backup = MemoryFolder.BackupOf(
+            first with { Snapshot = first.Snapshot with { Index = 4, ClockMs = Log[3].ClockMs + 1 } }, [0]);
+        Folder.Add(8000, StoredBackup.Extension, MemoryFolder.BytesOf(backup));
+
+        Assert.Contains("different entries at position 4", Refusal(() => Stored.IndexesAt(RestorePoint.Latest)));
     }
 
     private static ShardCopy CopyFrom(LogCursor stored, List<LogEntry> log, Stream file)
