@@ -12,11 +12,12 @@ namespace Raft.Actors.Backups;
 /// has one, with its first shard.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the actor")]
-internal sealed class BackupActor(RaftGroup group, BackupParticipants participants) : UntypedActor, IWithTimers
+internal sealed class BackupActor(RaftGroup group, BackupParticipants participants, BackupDestination destination)
+    : UntypedActor, IWithTimers
 {
-    private readonly BackupWriter _writer = new(group, participants, new(group), Context.GetLogger());
+    private readonly BackupWriter _writer = new(group, participants, destination, Context.GetLogger());
     private readonly LogBackup? _log = !group.Settings.Backups.HasLog ? null : new(
-        group, new(group), ScheduleOf(group, group.Settings.Backups.Log, "log backup"), Context.Self,
+        group, destination, ScheduleOf(group, group.Settings.Backups.Log, "log backup"), Context.Self,
         Context.GetLogger());
 
     private readonly BackupSchedule _schedule = ScheduleOf(group, group.Settings.Backups.Every, "backup");
@@ -36,7 +37,8 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
             || (group.Settings.Backups.IsScheduled && Drill.Holds(group, "The schedule for backups")))
             return;
         if (group.Settings.Backups.IsScheduled)
-            group.System.ActorOf(Props.Create(() => new BackupActor(group, BackupParticipants.Of(group))));
+            group.System.ActorOf(Props.Create(
+                () => new BackupActor(group, BackupParticipants.Of(group), new BackupDestination(group))));
         else if (group.Settings.Backups.Folder is not null || group.Settings.BackupTarget is not null)
             group.System.Log.Warning(
                 "{0} has a destination for backups, but this process writes none. To schedule them, set "

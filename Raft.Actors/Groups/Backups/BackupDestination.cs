@@ -1,3 +1,4 @@
+using System.Text;
 using Raft.Actors.Client;
 using Raft.Actors.Driver;
 using Raft.Actors.Storage;
@@ -11,6 +12,8 @@ internal sealed class BackupDestination(RaftGroup group)
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
+    private readonly Lock _noting = new();
+    private bool _hasUsedFolder;
 
     /// <summary>The name of the group or the set.</summary>
     public string Name => _set?.Name ?? group.Name;
@@ -28,7 +31,38 @@ internal sealed class BackupDestination(RaftGroup group)
     public IEnumerable<RaftGroup?> Shards => _set is null ? [group]
         : ShardPlace.All(_set.Name, _set.Count).Select(shard => RaftGroups.Get(group.System).Latest(shard.Group));
 
+    /// <summary>The file in the data folder that names the folder which has had the mark; null without one.</summary>
+    private string? Note => StoredNodes.Of(group.System.Settings.Config, group.Settings) is { } data
+        ? Path.Combine(data.Folder, $"{Name}.backups")
+        : null;
+
     public static FileSection Reader(Stream file) => new(file, 0, file.Length, ownsFile: false) { Position = 0 };
+
+    /// <summary>Returns the <see cref="Folder"/> for writing. This method blocks.</summary>
+    /// <exception cref="IOException">It has lost its mark and all its files, as without its volume.</exception>
+    public BackupFolder OpenFolder()
+    {
+        var folder = Folder;
+        if (_settings.Folder is not { } path)
+            return folder;
+        if (!folder.Mark.IsSet)
+        {
+            if (HasUsed(path) && folder.Names() is ([], []))
+                throw new IOException(
+                    $"{path} has lost its mark and all backups, so its volume may not be mounted. Mount it. If it is a "
+                    + $"new volume, mark it: mkdir -p {folder.Mark.Place}");
+            folder.Mark.Set();
+        }
+
+        lock (_noting)
+        {
+            if (!HasUsed(path) && Note is { } note)
+                DurableFile.Write(note, Encoding.UTF8.GetBytes(path));
+            _hasUsedFolder = true;
+        }
+
+        return folder;
+    }
 
     /// <summary>Runs the writing of one file within its time limit. Returns its result, or why it has failed.</summary>
     public async Task<(T? Result, string? Failure)> Try<T>(
@@ -88,4 +122,7 @@ internal sealed class BackupDestination(RaftGroup group)
 
     /// <inheritdoc cref="InBackground{T}(Func{Task{T}})"/>
     public Task<T> InBackground<T>(Func<T> work) => InBackground(() => Task.FromResult(work()));
+
+    private bool HasUsed(string path) =>
+        _hasUsedFolder || (Note is { } note && File.Exists(note) && File.ReadAllText(note) == path);
 }

@@ -19,6 +19,11 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     /// <summary>See <see cref="BackupRotation.Obsolete"/>.</summary>
     public TimeSpan Every { get; init; }
 
+    /// <summary>The name of the schedule that writes to it.</summary>
+    public string Schedule { get; init; } = ScheduleMark.OfNodes;
+
+    public ScheduleMark Mark => new(path, _label, Schedule);
+
     /// <summary>The path of a new backup or log file. This creates the folder.</summary>
     public string Next(DateTimeOffset now, string extension = Extension)
     {
@@ -31,8 +36,11 @@ internal sealed class BackupFolder(string path, int keep, string? group = null)
     /// <summary>Deletes the backups that a new one replaces, and then their log files. Any other file stays.</summary>
     /// <param name="newest">The file that was just verified and stored.</param>
     /// <returns>The number of backups of other histories.</returns>
+    /// <exception cref="IOException">The folder has a <see cref="ScheduleMark.Conflict"/>.</exception>
     public int Trim(string newest)
     {
+        if (Mark.Conflict is { } conflict)
+            throw new IOException(conflict);
         if (Read(newest) is not { } latest)
             return 0;
         var all = Backups().ToList();

@@ -120,7 +120,7 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every, string what = 
             yield return new(ProblemCode.BackupFailing, self, "The old backups cannot be deleted.")
             {
                 Detail = _undeleted,
-                Advice = "Check the folder's permissions, before it fills up. The new backup is stored.",
+                Advice = "Remove the cause, before the folder fills up. The new backup is stored.",
             };
         // A process that has just started knows only its own folder, until the others have answered.
         if (now - _servesSince > 2 * Round && now - (_last?.At ?? _servesSince) > Deadline)

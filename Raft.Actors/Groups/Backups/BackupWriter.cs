@@ -20,7 +20,7 @@ internal sealed class BackupWriter(
 {
     private readonly BackupSettings _settings = group.Settings.Backups;
     private readonly ShardPlace? _set = group.Link.Shard;
-    private bool _isBesideData, _hasFailed;
+    private bool _hasFailed;
 
     /// <summary>Why the last backup could not delete the old ones, or null.</summary>
     public string? Undeleted { get; private set; }
@@ -32,11 +32,11 @@ internal sealed class BackupWriter(
     /// <summary>Warns of a folder on the data's disk. Returns the time of its last backup of this history.</summary>
     public Task<DateTimeOffset?> InspectFolder() => destination.InBackground(() =>
     {
-        if (_settings.Folder is not { } path)
+        if (_settings.Folder is null)
             return null;
-        DurableFile.MakeFolder(path, isPrivate: false);
+        var folder = destination.OpenFolder();
         WarnIfBesideData();
-        return Folder.LastTime(group.Time.GetUtcNow(), IsOfThisHistory);
+        return folder.LastTime(group.Time.GetUtcNow(), IsOfThisHistory);
     });
 
     /// <summary>Returns the last entry of each shard when the backup is stored, or else why it is not.</summary>
@@ -96,7 +96,6 @@ internal sealed class BackupWriter(
         var place = await destination.Deliver(file, path, cancel).ConfigureAwait(false);
         if (!destination.IsFolder)
             return place;
-        WarnIfBesideData();                     // its volume may have been unmounted
         DeleteOld(() => Folder.Trim(path));
         return place;
     }
@@ -104,7 +103,7 @@ internal sealed class BackupWriter(
     /// <summary>After a failure the folder may be full, and the operator may have lowered the number to keep.</summary>
     private string NextPath(DateTimeOffset time)
     {
-        var path = Folder.Next(time);
+        var path = destination.OpenFolder().Next(time);
         if (_hasFailed && _settings.Folder is not null)
             DeleteOld(() => Folder.TrimSurplus(IsOfThisHistory, Verify));
         return path;
@@ -129,9 +128,7 @@ internal sealed class BackupWriter(
 
     private void WarnIfBesideData()
     {
-        var hasWarned = _isBesideData;
-        _isBesideData = _settings.Folder is { } path && destination.IsBesideData(path);
-        if (_isBesideData && !hasWarned)
+        if (destination.IsBesideData(_settings.Folder!))
             log.Warning(
                 "The backups of {0} go to {1}, which is on the disk of its data. They would be lost with that disk, "
                 + "and can fill it. Set raft.backup.folder to another volume, and check that it is mounted", Name,

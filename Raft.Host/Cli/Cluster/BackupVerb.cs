@@ -63,7 +63,10 @@ internal sealed class BackupVerb : ClientVerb
         using var stop = new StopSignals();
         try
         {
-            var folder = new BackupFolder(file, count, EmbeddedName);
+            var folder = new BackupFolder(file, count, EmbeddedName)
+            {
+                Schedule = $"keep-{count}" + (every is null ? "" : $"-every-{(long)interval.TotalSeconds}s"),
+            };
             return await SaveInFolder(line, folder, every is null ? null : interval, stop.Token);
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
@@ -85,11 +88,9 @@ internal sealed class BackupVerb : ClientVerb
             {
                 var file = folder.Next(DateTimeOffset.UtcNow);
                 var code = await Save(line, file, stop);
-                // The old backups stay until there is a newer one.
-                if (code == ExitCode.Done && folder.Trim(file) is > 0 and var others && !WantsJson(line))
-                    WriteError(line, $"backups of another cluster, or from before a restore or a recovery: {others}. "
-                        + "They stay in the folder until you delete them");
                 hasSaved |= code == ExitCode.Done;
+                // The old backups stay until there is a newer one.
+                code = code == ExitCode.Done ? DeleteOld(line, folder, file) : code;
                 if (interval is null)
                     return code;
             }
@@ -98,6 +99,21 @@ internal sealed class BackupVerb : ClientVerb
                 WriteError(line, $"the next backup follows later: {broken.Message}");
             }
         }
+    }
+
+    private int DeleteOld(ParseResult line, BackupFolder folder, string newest)
+    {
+        folder.Mark.Set();
+        if (folder.Mark.Conflict is { } conflict)
+        {
+            WriteError(line, $"no old backup in the folder was deleted, because {conflict}");
+            return ExitCode.Usage;
+        }
+
+        if (folder.Trim(newest) is > 0 and var others && !WantsJson(line))
+            WriteError(line, $"backups of another cluster, or from before a restore or a recovery: {others}. "
+                + "They stay in the folder until you delete them");
+        return ExitCode.Done;
     }
 
     private async Task<int> Save(ParseResult line, string file, CancellationToken cancel)

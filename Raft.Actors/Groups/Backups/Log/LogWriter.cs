@@ -27,7 +27,7 @@ internal sealed class LogWriter(RaftGroup group, BackupDestination destination, 
         var (shards, utcMs) = (destination.Shards.ToList(), (clock as LogPage)?.Applied?.UtcMs ?? 0);
         var proofs = await Task.WhenAll(shards.Select(shard => Prove(shard, utcMs, cancel))).ConfigureAwait(false);
 
-        var path = await destination.InBackground(() => destination.Folder.Next(time, LogFile.Extension))
+        var path = await destination.InBackground(() => destination.OpenFolder().Next(time, LogFile.Extension))
             .ConfigureAwait(false);
         using var file = await destination.Create(path).ConfigureAwait(false);
         file.Stream.Write(LogFile.FirstLine);

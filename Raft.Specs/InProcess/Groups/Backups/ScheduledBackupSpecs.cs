@@ -1,4 +1,5 @@
 using Raft.Actors;
+using Raft.Actors.Backups;
 using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Metrics;
@@ -144,6 +145,42 @@ public sealed class ScheduledBackupSpecs : IDisposable
         ward.Pass(100);
 
         Assert.Equal(before.TakeLast(left), Files);
+    }
+
+    [Fact]
+    public void An_unmounted_volume_gets_no_backup_in_its_place_and_a_new_one_only_after_its_mark()
+    {
+        using var ward = new Ward("mounted");
+        var node = ward.Start(nodes: 1, hocon: Hocon);
+        ward.Pass(20);
+
+        Directory.Move(Place, $"{Place}-away");
+        Directory.CreateDirectory(Place);
+        ward.Pass(70);
+
+        Assert.Empty(Files);
+        var problem = node.Group().Problems().First(one => one.Code == ProblemCode.BackupFailing);
+        Directory.CreateDirectory(problem.Symptom.Detail!.Split("mkdir -p ")[1]);
+        ward.Pass(60);
+        Assert.NotEmpty(Files);
+        Assert.Empty(node.Group().Problems());
+    }
+
+    [Fact]
+    public void Beside_another_schedule_it_stores_its_backups_and_deletes_none()
+    {
+        using var ward = new Ward("shared");
+        var daily = new BackupFolder(Place, 7, "shared") { Schedule = "keep-7" }.Mark;
+        daily.Set();
+        var node = ward.Start(nodes: 1, hocon: Hocon);
+
+        ward.Pass(160);
+
+        Assert.Equal(3, Files.Length);
+        Assert.EndsWith(".raft-shared@keep-7", Assert.Single(node.Group().Problems()).Symptom.Detail);
+        Directory.Delete(daily.Place);
+        ward.Pass(60);
+        Assert.Equal((2, 0), (Files.Length, node.Group().Problems().Count));
     }
 
     [Fact]

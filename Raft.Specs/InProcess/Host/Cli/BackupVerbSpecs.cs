@@ -115,6 +115,19 @@ public sealed class BackupVerbSpecs : HttpFixture, IDisposable
     }
 
     [Fact]
+    public async Task Two_schedules_in_one_folder_delete_nothing_and_say_so()
+    {
+        foreach (var (index, keep, code) in new[] { (10, "7", 0), (20, "1", 2), (30, "1", 2), (40, "7", 2) })
+        {
+            HoldsUpTo(index);
+            var run = await Backup(_folder, "--keep", keep);
+            Assert.Equal((code, code != 0), (run.Code, run.Error.Contains("another schedule")));
+        }
+
+        Assert.Equal([10, 20, 30, 40], Kept());
+    }
+
+    [Fact]
     public async Task After_restores_a_folder_has_the_latest_of_each_history()
     {
         HoldsUpTo(10);

@@ -99,7 +99,7 @@ public sealed class LogBackupSpecs : IDisposable
         Write(30);
         _ward.Pass(30);
 
-        Directory.Delete(Place, recursive: true);
+        Array.ForEach(Directory.GetFiles(Place), File.Delete);
         _ward.Pass(30);
 
         Assert.Equal("30", await Export("--at", "latest"));
