@@ -107,8 +107,8 @@ export class SetOrders {
   async #restore({ shard, file, without, defaultsFrom, again, dryRun }) {
     const group = `${this.name}-${Number(shard)}`;
     const gone = without.split(",").map((name) => name.trim()).filter(Boolean).join(",");
-    const send = (isDry) => read(
-      `groups/${encodeURIComponent(group)}/v1/restore?${new URLSearchParams({ again: Boolean(again), dryRun: isDry, ...gone && { without: gone }, ...defaultsFrom && { defaultsFrom } })}`,
+    const send = (isDry, history) => read(
+      `groups/${encodeURIComponent(group)}/v1/restore?${new URLSearchParams({ again: Boolean(again), dryRun: isDry, ...gone && { without: gone }, ...defaultsFrom && { defaultsFrom }, ...history && { history } })}`,
       { method: "POST", body: file });
     if (!dryRun)
       this.orders.querySelector("[name=again]").checked = false;
@@ -123,7 +123,7 @@ export class SetOrders {
     }
     if (!confirm([plan.warning, `Restore ${group} from ${file.name}? It loses all writes after that backup.`, facts].filter(Boolean).join("\n\n")))
       return null;
-    const answer = await send(false);
+    const answer = await send(false, plan.warning && (plan.history ?? "unknown"));
     return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host. ${answer.note ?? ""}` } : answer;
   }
 

@@ -20,7 +20,7 @@ internal static class RestoreApi
 
     public static async Task Serve(GroupSite site, HttpContext context)
     {
-        if (await Slow.Timeout(context, "dryRun", "again", "without", "defaultsFrom") is not { } timeout)
+        if (await Slow.Timeout(context, "dryRun", "again", "without", "defaultsFrom", "history") is not { } timeout)
             return;
         var (shard, target) = (site.Group, RequestReader.Target(context));
         var (without, again) = (target["without"]?.Split(',') ?? [], target["again"] == "true");
@@ -54,7 +54,10 @@ internal static class RestoreApi
             var origin = BackupOrigin.Of(backup.Snapshot);
             var loss = RestoreLoss.Of(shard.Name, backup.Snapshot, plan.Latest);
             warning = loss.Warning is null ? "" : $"{loss.Warning} ";
-            hasBegun = RequestReader.Target(context)["dryRun"] != "true";
+            var asked = RequestReader.Target(context);
+            if (asked["dryRun"] != "true" && loss.RefusalOf(origin, asked["history"]) is { } refusal)
+                throw new InvalidDataException(refusal);
+            hasBegun = asked["dryRun"] != "true";
             if (hasBegun)
                 shard.System.Log.Warning(
                     "{0}An operator restores shard {1} from a backup {2}. Discarded entries: {3}",

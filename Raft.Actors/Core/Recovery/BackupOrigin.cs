@@ -11,6 +11,9 @@ internal sealed record BackupOrigin(string? History, DateTimeOffset? Taken, bool
 {
     private static readonly long MaxMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
+    /// <summary>The word with which an operator names its history.</summary>
+    public string HistoryOrUnknown => History ?? "unknown";
+
     /// <summary>Reads the record of a backup.</summary>
     public static BackupOrigin Of(LedgerSnapshot backup) => new(
         HistoryIdentity.TextOf(backup.History?.Id ?? 0, backup.Snapshot.Configuration.Epoch),

@@ -134,7 +134,8 @@ internal sealed class RestoreVerb : Verb
             throw new UsageException("--shards needs the backup of a set, and the set's name in --group");
         if (_online.IsAsked(line))
             return await _online.Run(
-                line, _offline.GroupOf(line), backup, line.GetValue(_dryRun), line.GetValue(_json));
+                line, _offline.GroupOf(line), backup, line.GetValue(_history), line.GetValue(_dryRun),
+                line.GetValue(_json));
         var node = _offline.Plan(line);
         if (node.Store is null)
             RefuseMisfit(line, node, backup, progress);

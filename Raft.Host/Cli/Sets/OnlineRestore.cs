@@ -62,9 +62,10 @@ internal sealed class OnlineRestore
     /// <param name="line">The command line.</param>
     /// <param name="group">The value of <c>--group</c>.</param>
     /// <param name="backup">The backup, which is checked.</param>
+    /// <param name="history">The history that the operator has named for it, or null.</param>
     /// <param name="isDry">Whether the hosts only check what they can.</param>
     /// <param name="isJson">Whether to print the response as it is.</param>
-    public async Task<int> Run(ParseResult line, string? group, Backup backup, bool isDry, bool isJson)
+    public async Task<int> Run(ParseResult line, string? group, Backup backup, string? history, bool isDry, bool isJson)
     {
         if (!Actors.Protocol.NodeId.IsValid(group) || ShardPlace.Of(group) is null)
             throw new UsageException(NeedsShard(null));
@@ -87,11 +88,14 @@ internal sealed class OnlineRestore
             return Fail(line, answer);
         }
 
-        Describe(line, answer.Read(SetJson.Bodies.RestoredShardBody), backup);
+        var plan = answer.Read(SetJson.Bodies.RestoredShardBody);
+        Describe(line, plan, backup);
         if (asks)
         {
             if (OfflineOptions.Ask(line, $"Type {group} to continue") != group)
                 throw new UsageException($"nothing was changed: type {group}, or use --yes");
+            // The operator has seen the warning.
+            history ??= plan.Warning is null ? null : BackupOrigin.Of(backup.Snapshot).HistoryOrUnknown;
             answer = await Send(onlyChecks: false);
         }
 
@@ -101,6 +105,7 @@ internal sealed class OnlineRestore
         {
             var path = $"/groups/{group}/v1/restore?dryRun={(onlyChecks ? "true" : "false")}"
                 + (line.GetValue(_again) ? "&again=true" : "")
+                + (history is null ? "" : $"&history={Uri.EscapeDataString(history)}")
                 + (line.GetValue(_defaultsFrom) is { } right ? $"&defaultsFrom={Uri.EscapeDataString(right)}" : "")
                 + (line.GetValue(_without) is { } gone ? $"&without={Uri.EscapeDataString(gone)}" : "");
             HttpAnswer last = null!;

@@ -43,7 +43,7 @@ public sealed class OneShardRestoreSpecs
         await bank.Deposit(1, host: 1);
         Assert.Contains("has already been restored", (await bank.Online(2, restore)).Error);
         Assert.Equal(6, await bank.Balance(1, host: 1));
-        await bank.Online(0, [.. restore, "--again"]);
+        await bank.Online(0, [.. restore, "--again", "--history", (string)done["history"]!]);
         Assert.Equal((long[])[106, 5, 106], await bank.Balances(host: 1));
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Raft.Specs.InProcess.Fixtures;
 
 namespace Raft.Specs.InProcess.AspNetCore;
 
@@ -7,7 +8,7 @@ namespace Raft.Specs.InProcess.AspNetCore;
 public sealed class RestorePreviewSpecs
 {
     [Fact]
-    public async Task A_restore_counts_what_it_discards_and_begins_with_a_warning_for_another_deployments_backup()
+    public async Task A_restore_counts_what_it_discards_and_takes_another_deployments_backup_only_by_its_history()
     {
         await using var bank = await new BankHosts(founders: 1).Start(0);
         await bank.Deposit(5);
@@ -27,7 +28,10 @@ public sealed class RestorePreviewSpecs
         await bank.Deposit(100);
         const string Warning = "raft: The backup is from an unrelated history";
         Assert.StartsWith(Warning, (await bank.Online(0, [.. restore, "--dry-run"])).Error);
-        Assert.StartsWith(Warning, (await bank.Online(0, [.. restore, "--yes"])).Error);
+        Assert.Contains($"add --history {status.History}", (await bank.Online(2, [.. restore, "--yes"])).Error);
+        Assert.Contains("and not of 4711", (await bank.Online(2, [.. restore, "--yes", "--history", "4711"])).Error);
+        Assert.Equal(100, await bank.Balance(1));
+        Assert.StartsWith(Warning, (await bank.Online(0, [.. restore, "--yes", "--history", status.History!])).Error);
         Assert.Equal(5, await bank.Balance(1));
     }
 
@@ -46,7 +50,8 @@ public sealed class RestorePreviewSpecs
         await spare.Offline(0, "recover", "--alone", "--yes", "--group", "bank-1");
         await spare.Start(0);
         await spare.Online(0, "backup", spare.File, "--group", "bank-1");
-        await bank.Online(0, "restore", spare.File, "--group", "bank-1", "--yes", "--again");
+        var history = BackupHistory.Of(spare.File, "bank-1");
+        await bank.Online(0, "restore", spare.File, "--group", "bank-1", "--yes", "--again", "--history", history);
 
         Assert.Equal(105, await bank.Balance(0));
     }

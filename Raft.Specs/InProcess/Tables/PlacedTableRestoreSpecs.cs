@@ -3,6 +3,7 @@ using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Offline;
+using Raft.Specs.InProcess.Fixtures;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 using Raft.Specs.Tools.Fixtures;
 using static Raft.Specs.InProcess.Tables.PlacedParcels;
@@ -96,8 +97,11 @@ public sealed class PlacedTableRestoreSpecs
         Assert.Contains("release: parcels.Vat = 21", (await Restore(2, set.Backup, 2)).Error);
         Assert.Equal(21, await VatAfterRestore(set.Backup, shard: 2, "--defaults-from", "release"));
 
-        Task<CliRun> Restore(int code, string backup, int shard, params string[] more) =>
-            set.Online(code, ["restore", backup, "--group", $"bank-{shard}", "--yes", "--again", .. more]);
+        Task<CliRun> Restore(int code, string backup, int shard, params string[] more) => set.Online(code,
+        [
+            "restore", backup, "--group", $"bank-{shard}", "--yes", "--again",
+            "--history", BackupHistory.Of(backup, $"bank-{shard}"), .. more,
+        ]);
 
         async Task<int> VatAfterRestore(string backup, int shard, params string[] more)
         {

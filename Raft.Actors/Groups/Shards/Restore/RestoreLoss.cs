@@ -14,6 +14,15 @@ internal sealed record RestoreLoss(long Entries, string? Warning)
     /// <summary>Whether the shard's log is not known to continue the backup.</summary>
     public bool IsInDoubt => Warning is not null;
 
+    /// <summary>Why the restore must not begin, or null. A backup in doubt needs the name of its history.</summary>
+    /// <param name="backup">Where it is from.</param>
+    /// <param name="named">The history that the operator has named, or null.</param>
+    public string? RefusalOf(BackupOrigin backup, string? named) =>
+        backup.HistoryOrUnknown is var history && history.Equals(named, StringComparison.OrdinalIgnoreCase) ? null
+        : named is not null ? $"the backup is of history {history}, and not of {named}"
+        : IsInDoubt ? $"this may be the wrong file. {Warning} If it is the right one, add --history {history}"
+        : null;
+
     /// <summary>Compares a backup with the shard.</summary>
     /// <param name="shard">The shard's name.</param>
     /// <param name="backup">The backup's record.</param>
