@@ -174,7 +174,7 @@ internal sealed record ClusterView(IReadOnlyList<NodeView> Nodes)
         == true;
 
     private IEnumerable<string> Withholding => Collected.Concat(ByInformation).SelectMany(one => one.Problems ?? [])
-        .Where(one => one.Code == ProblemCode.VoteWithheld.Name()).Select(one => one.Member!);
+        .Where(one => ProblemCodes.Find(one.Code)?.LacksEntries() == true).Select(one => one.Member!);
 
     private StatusBody? Latest => ByInformation.FirstOrDefault();
 

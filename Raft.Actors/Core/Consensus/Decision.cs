@@ -179,16 +179,15 @@ internal abstract record Decision
             + "and continue with the node that has sound files and the longest log: raft recover";
     }
 
-    /// <summary>The disks of all voters lost the same entries, so the cluster continues without them.</summary>
-    /// <param name="LastIndex">The last entry that a voter still has.</param>
-    /// <param name="LostIndex">The last lost entry.</param>
-    public sealed record EntriesLost(long LastIndex, long LostIndex) : Decision
+    /// <summary>No voter has entries that may have been acknowledged, so the cluster waits for an operator.</summary>
+    /// <param name="First">The first lost entry.</param>
+    /// <param name="Last">The last entry that a voter is known to have had.</param>
+    public sealed record EntriesLost(long First, long Last) : Decision
     {
         public override bool IsFault => true;
 
-        protected override string Text => $"The writes after entry {LastIndex} are lost, up to entry {LostIndex}: the "
-            + "disk of each voter lost them. The cluster continues without them. Check whether the disks report writes "
-            + "before they are durable. A backup may have the lost writes";
+        protected override string Text => $"Starts no election: no voter has the entries {First} to {Last}, which may "
+            + $"have been acknowledged ({ProblemCode.EntriesLost.Name()}). {Remedies.LostEntries.TrimEnd('.')}";
     }
 
     /// <summary>A member has another disk than the one with which it joined, so this node ignores it.</summary>

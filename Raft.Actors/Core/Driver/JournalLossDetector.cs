@@ -93,7 +93,7 @@ internal sealed class JournalLossDetector(INodeState node, INodeThread thread, I
             $"The journal lost its last events: its last entry was {mark.LastLogIndex} in term {mark.Term}, and now it "
             + $"is {ledger.Log.LastIndex} in term {ledger.Term}. A leader sends the lost entries again. "
             + "Until then this node starts no election, and votes only for a node that has them, once all voters "
-            + "have said where their logs end. If no voter has them, it continues without them. Check the disk", null);
+            + "have said where their logs end. Check the disk", null);
         return MissingTermAndVote(mark);
     }
 

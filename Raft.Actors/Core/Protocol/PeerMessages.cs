@@ -118,6 +118,12 @@ internal sealed record VoteReply(long Term, long Asked, bool Granted, bool PreVo
     /// <summary>Whether the voter had that log, and gave it up for a repair.</summary>
     public bool LacksState { get; init; }
 
+    /// <summary>If the voter's journal has lost its end: the last entry that it knows it had. Otherwise 0.</summary>
+    public long LostIndex { get; init; }
+
+    /// <summary>The term of that entry.</summary>
+    public long LostTerm { get; init; }
+
     /// <summary>
     /// Whether the voter has no log but other data in its folder, so that no cluster must be founded.
     /// </summary>

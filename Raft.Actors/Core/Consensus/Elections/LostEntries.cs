@@ -7,8 +7,9 @@ namespace Raft.Actors.Consensus;
 /// discarded a damaged state. Until a leader has sent them again, the node does not campaign, and votes only for
 /// candidates that have them.
 /// <para>
-/// If every voter lost the same entries, that wait would never end. So while there is no leader, the node asks all
-/// voters where their logs end, and then waits only for entries that one of them still has.
+/// The entries may never have reached another node. So while there is no leader, the node asks all voters where their
+/// logs end, and gives up what none of them has, if too few can have stored it for a commit. Otherwise the entries may
+/// have been acknowledged, and only an operator can accept their loss.
 /// </para>
 /// <para>
 /// A node whose disk lost entries knows only of those before its last mark, and may have acknowledged later ones. To
@@ -30,6 +31,7 @@ internal sealed class LostEntries(Replica replica)
 
     private readonly SortedSet<NodeId> _silent = [];
     private readonly Dictionary<NodeId, (long Term, long Index)> _ends = [];
+    private readonly Dictionary<NodeId, (long Term, long Index)> _damaged = [];     // what their journals once had
     private NodeId[] _overdue = [];             // those that were still silent at the end of the previous round
     private (long Term, long Index) _longest;
     private (long Term, long Index) _longestSound;
@@ -56,6 +58,9 @@ internal sealed class LostEntries(Replica replica)
     /// <summary>The voters whose silence keeps this voter from judging a candidate by its own log.</summary>
     public IEnumerable<NodeId> Awaited =>
         IsBelowBound && replica.Leader is null && Voters.Contains(replica.Self) ? _overdue.Intersect(_silent) : [];
+
+    /// <summary>The entries that may have been committed, and that no voter has; or null.</summary>
+    public (long First, long Last)? Gone { get => replica.Leader is null && MayBeMissing ? field : null; private set; }
 
     /// <summary>Whether the log ends before <see cref="End"/> or before <see cref="Bound"/>.</summary>
     public bool MayBeMissing => AreMissing || IsBelowBound;
@@ -93,6 +98,9 @@ internal sealed class LostEntries(Replica replica)
 
     private bool IsBelowBound => !EntryLog.Covers(replica.Ledger.Log.End, Bound);
 
+    /// <summary>Whether the disk has lost entries. Unlike a node under repair, it cannot say how many.</summary>
+    private bool IsJournalDamaged => IsBelowBound || (State is null && AreMissing);
+
     /// <summary>Makes the node withhold its vote until it knows a <see cref="Bound"/>.</summary>
     /// <param name="marked">The members before the loss, or null if they are not known.</param>
     public void AwaitBound(ClusterConfiguration? marked) => (Bound, _marked) = (Unknown, marked);
@@ -121,6 +129,9 @@ internal sealed class LostEntries(Replica replica)
         var (ledger, log) = (replica.Ledger, replica.Ledger.Log);
         _silent.Clear();
         _ends.Clear();
+        _damaged.Clear();
+        if (IsJournalDamaged)
+            _damaged[replica.Self] = End;
         (_longest, _longestSound) = (log.End, default);
         foreach (var voter in Voters)
         {
@@ -140,6 +151,8 @@ internal sealed class LostEntries(Replica replica)
     public VoteReply WithLogEnd(VoteReply refusal)
     {
         var end = LacksState ? End : replica.Ledger.Log.End;
+        if (IsJournalDamaged)
+            refusal = refusal with { LostTerm = End.Term, LostIndex = End.Index };
         return refusal with { LogEndTerm = end.Term, LogEndIndex = end.Index, LacksState = LacksState };
     }
 
@@ -152,6 +165,8 @@ internal sealed class LostEntries(Replica replica)
         if (!EntryLog.Covers(_longest, (reply.LogEndTerm, index)))
             _longest = (reply.LogEndTerm, index);
         _ends[from] = (reply.LogEndTerm, index);
+        if (reply.LostIndex > 0)
+            _damaged[from] = (reply.LostTerm, reply.LostIndex);
         if (!reply.LacksState && !EntryLog.Covers(_longestSound, _ends[from]))
             _longestSound = _ends[from];
         Conclude(turn);
@@ -159,15 +174,36 @@ internal sealed class LostEntries(Replica replica)
 
     private void Conclude(Turn turn)
     {
+        if (_silent.Count == 0 && FindsLoss(turn))
+            return;
         if (_silent.Count == 0 && IsBelowBound)
             Bound = _longestSound;
         if (_silent.Count == 0 && LacksState && !FindsCopy())
             return;
         if (_silent.Count > 0 || EntryLog.Covers(_longest, End))
             return;
-        if (!LacksState)                        // otherwise the others have all that was committed
-            turn.Note(new Decision.EntriesLost(_longest.Index, End.Index));
         End = _longest;
+    }
+
+    /// <summary>
+    /// Whether a voter is known to have had more than the longest log that is left, and a majority may have had that.
+    /// </summary>
+    private bool FindsLoss(Turn turn)
+    {
+        var own = LacksState ? default : replica.Ledger.Log.End;
+        var left = EntryLog.Covers(own, _longestSound) ? own : _longestSound;
+        _ends[replica.Self] = LacksState ? End : own;
+        var had = _damaged.Values.Concat(_ends.Values).Max();
+        var isLost = _damaged.Count > 0 && !EntryLog.Covers(left, had)
+            && Quorum.Reached(Members, voter => MayHaveHadMore(voter) ? 1 : 0) == 1;
+        var before = Gone;
+        Gone = isLost ? (Math.Min(left.Index + 1, had.Index), had.Index) : null;
+        if (Gone is var (first, last) && before != Gone)
+            turn.Note(new Decision.EntriesLost(first, last));
+        return isLost;
+
+        bool MayHaveHadMore(NodeId voter) =>
+            _damaged.ContainsKey(voter) || !EntryLog.Covers(left, _ends.GetValueOrDefault(voter));
     }
 
     /// <summary>

@@ -19,7 +19,12 @@ internal static class NodeSymptoms
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {
-        if (node.Role.Replica.Lost.Awaited.ToList() is [_, ..] awaited)
+        if (node.Role.Replica.Lost.Gone is var (first, last))
+            yield return new(
+                ProblemCode.EntriesLost, node.Settings.Node,
+                $"No voter has the entries {first} to {last} any more, and they may have been acknowledged. The group "
+                + "does not continue without them.");
+        else if (node.Role.Replica.Lost.Awaited.ToList() is [_, ..] awaited)
             yield return new(
                 ProblemCode.VoteWithheld, node.Settings.Node,
                 "The node's journal has lost its last entries, which it may have acknowledged. It withholds its vote "

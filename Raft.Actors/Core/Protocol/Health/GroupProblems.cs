@@ -40,7 +40,7 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
     {
         var voters = JudgesAmong(answers).MaxBy(one => one.LastIndex)!.Configuration.Voters;
         var able = answers.Where(one => one.Symptoms.Any(symptom => symptom.Sentence == DiskIsFull)
-            || (one.LastIndex > 0 && one.Symptoms.All(symptom => symptom.Code != ProblemCode.VoteWithheld)));
+            || (one.LastIndex > 0 && one.Symptoms.All(symptom => !symptom.Code.LacksEntries())));
         var hasMajority = 2 * voters.Intersect(able.Select(one => one.Node)).Count > voters.Count;
         return Collect(answers).ConvertAll(
             problem => hasMajority ? problem with { Remedy = Remedies.WithoutRecovery(problem.Remedy) } : problem);

@@ -20,6 +20,7 @@ internal enum ProblemCode
     MemberNotAdded,
     ShardMissing,
     Quarantined,
+    EntriesLost,
     VoteWithheld,
     NoLeader,
     Outnumbered,
@@ -88,7 +89,8 @@ internal static class ProblemCodes
         or ProblemCode.AwaitsVoters or ProblemCode.CutOff or ProblemCode.OtherHistory or ProblemCode.Diverged
         or ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.ShardMissing or ProblemCode.ZoneSilent
         or ProblemCode.NoSpareVoter or ProblemCode.StateFull or ProblemCode.CertificateRefused
-        or ProblemCode.KeysUnusable or ProblemCode.Quarantined or ProblemCode.VoteWithheld;
+        or ProblemCode.KeysUnusable or ProblemCode.Quarantined or ProblemCode.VoteWithheld
+        or ProblemCode.EntriesLost;
 
     /// <summary>Whether a node that has this problem itself is not ready for clients.</summary>
     public static bool StopsServing(this ProblemCode code) => code is ProblemCode.NodeStopped or ProblemCode.Outvoted
@@ -96,7 +98,7 @@ internal static class ProblemCodes
         or ProblemCode.Repairing or ProblemCode.MemberRemoved or ProblemCode.DiskLost or ProblemCode.NotFounded
         or ProblemCode.MemberNotAdded or ProblemCode.NoLeader or ProblemCode.Outnumbered or ProblemCode.AwaitsVoters
         or ProblemCode.CutOff or ProblemCode.MemberSilent or ProblemCode.Starting or ProblemCode.MemberLagging
-        or ProblemCode.VoteWithheld;
+        or ProblemCode.VoteWithheld or ProblemCode.EntriesLost;
 
     /// <summary>Whether a host with this problem is not ready, although it answers requests.</summary>
     public static bool HaltsRollout(this ProblemCode code) =>
@@ -105,8 +107,13 @@ internal static class ProblemCodes
     /// <summary>Whether a node with this problem runs, and only seems silent because of a setting.</summary>
     public static bool IsMismatch(this ProblemCode code) => code is ProblemCode.WrongSecret or ProblemCode.WrongCluster;
 
+    /// <summary>Whether a voter with this problem runs, but takes no part in an election.</summary>
+    public static bool LacksEntries(this ProblemCode code) =>
+        code is ProblemCode.VoteWithheld or ProblemCode.EntriesLost;
+
     /// <summary>Whether a voter with this problem does not count for a majority.</summary>
     public static bool TakesVote(this ProblemCode code) => code is ProblemCode.DiskLost or ProblemCode.OtherHistory
         or ProblemCode.WrongSecret or ProblemCode.WrongCluster
-        or ProblemCode.MemberTooOld or ProblemCode.MemberSilent or ProblemCode.VoteWithheld;
+        or ProblemCode.MemberTooOld or ProblemCode.MemberSilent or ProblemCode.VoteWithheld
+        or ProblemCode.EntriesLost;
 }

@@ -22,6 +22,11 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
     // This command covers all groups of a process, so it takes no --group.
     private const string Bootstrap = "bootstrap";
 
+    /// <summary>The way out when no voter has entries that may have been acknowledged.</summary>
+    public const string LostEntries = "Stop all nodes. If you have copied or moved their data, start them with the "
+        + "original folders. Otherwise check the disks, and restore a backup, or accept the loss: run raft recover on "
+        + "the node whose log reaches furthest.";
+
     /// <summary>The advice for a release that computes other results from the same commands.</summary>
     public const string RollBack = "Roll back, and give the changed command a new Version or the machine a successor. "
         + "If no code has changed, look for a nondeterministic handler. To accept a changed wording or order of "
@@ -111,6 +116,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "raft.cluster-id, correct that, move its data folder aside, and start it again.", null),
         ProblemCode.NoLeader => (
             "Start the voters that are down, and check that the nodes can connect to each other.", null),
+        ProblemCode.EntriesLost => (LostEntries, null),
         ProblemCode.VoteWithheld => (
             "Start those voters, or check the network, and keep this node's data. If they are gone for good and the "
             + "others elect no leader, stop all nodes, and run raft recover on the one whose log reaches furthest.",

@@ -151,17 +151,19 @@ internal static class PeerCodec
         to.Number(8, Bit(reply.LacksState));
         to.Number(9, reply.IdleClockMs);
         to.Number(10, Bit(reply.Objects));
+        to.Number(11, reply.LostIndex);
+        to.Number(12, reply.LostTerm);
     }
 
     private static VoteReply ReadVoteReply(WireReader from)
     {
-        Span<long> field = stackalloc long[11];
+        Span<long> field = stackalloc long[13];
         long? logEndIndex = null;
         while (from.Next())
         {
             switch (from.Field)
             {
-                case < 7 or 8 or 9 or 10: field[from.Field] = from.Number(); break;
+                case < 13 and not 7: field[from.Field] = from.Number(); break;
                 case 7: logEndIndex = from.Number(); break;
                 default: from.Skip(); break;
             }
@@ -174,6 +176,8 @@ internal static class PeerCodec
             LacksState = field[8] != 0,
             IdleClockMs = field[9],
             Objects = field[10] != 0,
+            LostIndex = field[11],
+            LostTerm = field[12],
         };
     }
 

@@ -29,6 +29,32 @@ public sealed class LostEntriesSpecs
         Assert.False(_node.LacksEntries);
     }
 
+    /// <summary>Two of three may have stored the entries, so a client may have got its answer.</summary>
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(1, 2)]
+    public void It_never_gives_them_up_if_a_majority_has_lost_entries(long otherTerm, long otherIndex)
+    {
+        Ask(Now);
+        Answer(Other, term: 1, last: 1, lost: (otherTerm, otherIndex));
+
+        Assert.IsType<Follower>(Answer(Third, term: 1, last: 2));
+        Assert.Equal((3, 4), _node.Lost.Gone);
+        Assert.Equal((2, 4), _node.PromisedEnd);
+    }
+
+    [Fact]
+    public void It_votes_for_no_one_if_another_damaged_voter_has_had_more_than_is_left()
+    {
+        _node.Lost.AwaitBound(null);
+        Ask(Now);
+        Answer(Other, term: 1, last: 1, lost: (2, 6));
+        Answer(Third, term: 2, last: 5);
+
+        Assert.Equal((6, 6), _node.Lost.Gone);
+        Assert.True(_node.Lost.AwaitsBound);
+    }
+
     /// <summary>Otherwise it could be elected without entries that are committed.</summary>
     [Fact]
     public void It_waits_for_the_voter_with_the_longest_log()
@@ -89,6 +115,9 @@ public sealed class LostEntriesSpecs
         Assert.True(turn.Sent<RequestVote>(Third).AsksLogEnd);
     }
 
-    private Role Answer(NodeId from, long term, long last) => _role = Done(_role.Receive(
-        from, new VoteReply(2, 3, false, true, 1) { LogEndTerm = term, LogEndIndex = last }, Now));
+    private Role Answer(NodeId from, long term, long last, (long Term, long Index) lost = default)
+    {
+        var reply = new VoteReply(2, 3, false, true, 1) { LogEndTerm = term, LogEndIndex = last };
+        return _role = Done(_role.Receive(from, reply with { LostTerm = lost.Term, LostIndex = lost.Index }, Now));
+    }
 }

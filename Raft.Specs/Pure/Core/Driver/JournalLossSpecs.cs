@@ -33,6 +33,28 @@ public sealed class JournalLossSpecs
         Assert.True(node.Replica.LacksEntries, "the node has forgotten that it lost an acknowledged entry");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_group_whose_voters_have_all_lost_an_acknowledged_entry_elects_no_leader(int nodes)
+    {
+        var cluster = new SimulatedCluster(nodes);
+        cluster.Ask(cluster.Elect(), new ClientCommand(new RegisterCommand(1, 1, 0, 0).ToBytes()));
+        cluster.Run(TimeSpan.FromSeconds(1));
+        foreach (var node in cluster.All)
+        {
+            node.Crash();
+            node.Disk.LoseLast(1);
+        }
+
+        foreach (var node in cluster.All)
+            cluster.Restart(node);
+        cluster.Run(TimeSpan.FromSeconds(30));
+
+        Assert.All(cluster.All, node => Assert.True(node.Replica is { Leader: null, Lost.Gone: not null }));
+    }
+
     /// <summary>After another loss, the node could otherwise vote for a second candidate in the same term.</summary>
     [Fact]
     public void The_mark_gets_each_new_term_and_keeps_the_end_of_the_lost_entries()
@@ -85,10 +107,8 @@ public sealed class JournalLossSpecs
         Assert.Equal(moreTerms + moreEntries > 0, node.Replica.Lost.AwaitsBound);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_nodes_wait_for_the_last_voter_and_keep_what_it_has(bool hasLostItToo)
+    [Fact]
+    public void The_nodes_wait_for_the_last_voter_and_keep_what_it_has()
     {
         var cluster = new SimulatedCluster(3);
         var third = cluster.Elect();
@@ -98,7 +118,7 @@ public sealed class JournalLossSpecs
         foreach (var node in cluster.All)
         {
             node.Crash();
-            if (node != third || hasLostItToo)
+            if (node != third)
                 node.Disk.LoseLast(1);
         }
 
@@ -110,6 +130,6 @@ public sealed class JournalLossSpecs
         cluster.Restart(third);
         cluster.Run(TimeSpan.FromSeconds(30));
         Assert.All(cluster.All, node => Assert.True(node.IsUp && node.AppliedIndex >= last));
-        Assert.All(cluster.All, node => Assert.Equal(!hasLostItToo, node.Replica.Ledger.Log.TermAt(last) == term));
+        Assert.All(cluster.All, node => Assert.Equal(term, node.Replica.Ledger.Log.TermAt(last)));
     }
 }

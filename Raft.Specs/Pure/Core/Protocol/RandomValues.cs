@@ -41,6 +41,8 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
             LacksState = s.Coin(),
             Objects = s.Coin(),
             LogEndIndex = s.Coin() ? s.Number() : null,
+            LostIndex = s.Number(),
+            LostTerm = s.Number(),
         },
         [typeof(AppendEntries)] = s => new AppendEntries(
             s.Number(), s.Number(), s.Number(), s.Entries(), s.Number(), s.Number(), s.Number(), s.Number())

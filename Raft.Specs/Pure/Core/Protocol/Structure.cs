@@ -40,6 +40,7 @@ internal static class Structure
         nameof(NodeStatus.AreMembersCommitted), nameof(ClientCall.ShardNumber), nameof(ClientCall.Rights),
         nameof(NodeStatus.Blockers), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
+        nameof(VoteReply.LostIndex), nameof(VoteReply.LostTerm),
         nameof(NodeStatus.Veto), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),

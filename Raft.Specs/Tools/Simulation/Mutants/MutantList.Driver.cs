@@ -190,6 +190,8 @@ internal static partial class MutantList
         { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
         new("ignores the longest log that the voters have reported", nameof(LostEntries),
             "Bound = _longestSound;", "Bound = End;") { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
+        new("continues without entries that a majority has lost", nameof(LostEntries),
+            "_damaged.Count > 0 &&", "_damaged.Count < 0 &&") { IsForSpecs = true, Spec = nameof(LostEntriesSpecs) },
         new("asks the voters of its shortened log", nameof(LostEntries),
             "_marked is not null && AreMissing", "_marked is not null && LacksState")
         { IsForSpecs = true, Spec = nameof(LaggingMarkSpecs) },
