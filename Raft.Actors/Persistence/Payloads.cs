@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Event;
+using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Serialization;
 using Raft.Persistence.Machine;
@@ -15,12 +15,12 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
     /// <summary>The id of Akka.NET's default serializer.</summary>
     public const int JsonId = 1;
 
-    private readonly string? _byDefault = system.Settings.Config.GetString($"{plugin}.serializer", null);
+    private readonly string? _byDefault = DefaultOf(system, plugin);
 
-    /// <summary>The types that were read from a serializer other than JSON, with its id; null once warned.</summary>
-    private readonly ConcurrentDictionary<Type, int?> _storedWith = [];
+    /// <summary>The types that were read from a serializer other than JSON, with its id.</summary>
+    private readonly ConcurrentDictionary<Type, int> _storedWith = [];
 
-    private Serialization? _own;
+    private readonly Lazy<Serialization> _own = new(() => new(system));
 
     // With the transport, an actor reference keeps the address of its process.
     public Payload Write(object value) => Serialization.WithTransport(
@@ -31,21 +31,21 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
 
     /// <summary>
     /// The serializer that writes a value. A type falls back to JSON when the setting that chose its serializer is
-    /// lost, as in a move from another plug-in. Nothing fails then, so this warns.
+    /// lost, as in a move from another plug-in. That would lose its private fields, so it must be asked for.
     /// </summary>
+    /// <exception cref="LostSerializerException">The type has been stored with another serializer.</exception>
     public Serializer Choose(Serialization serializers, object value)
     {
         var chosen = serializers.FindSerializerFor(value, _byDefault);
         // Akka.NET keeps its first answer for a type, and Akka.Remote may have asked for it without this default.
         if (chosen.Identifier == JsonId && _byDefault is not null)
-            chosen = LazyInitializer.EnsureInitialized(ref _own, OwnSerializers).FindSerializerFor(value, _byDefault);
-        if (chosen.Identifier == JsonId && _storedWith.GetValueOrDefault(value.GetType()) is { } id
-            && _storedWith.TryUpdate(value.GetType(), null, id))
-            system.Log.Warning(
-                "{0} has {1} stored with the serializer id {2}, but now writes it as JSON, which loses private fields. "
-                + "Unless you want that, restore its serialization binding, or set the plug-in's 'serializer' to a "
-                + "name in akka.actor.serializers. With WithRaftPersistence, use RaftJournalOptions.Serializer",
-                plugin, value.GetType(), id);
+            chosen = _own.Value.FindSerializerFor(value, _byDefault);
+        if (chosen.Identifier == JsonId && _byDefault is null && _storedWith.TryGetValue(value.GetType(), out var id))
+            throw new LostSerializerException(
+                $"{plugin} has {value.GetType()} stored with the serializer id {id}, and would now write it as JSON, "
+                + "which loses private fields. Restore its serialization binding, or set the plug-in's 'serializer' to "
+                + "a name in akka.actor.serializers; 'json' accepts the change. With WithRaftPersistence, use "
+                + "RaftJournalOptions.Serializer");
         return chosen;
     }
 
@@ -73,17 +73,23 @@ internal sealed class Payloads(ExtendedActorSystem system, string plugin)
             ActorRefs.NoSender, body.Writer, body.Ticks);
     }
 
-    private Serialization OwnSerializers()
+    /// <summary>The plug-in's setting, or null. Akka.NET would take an unknown name for JSON.</summary>
+    /// <exception cref="ConfigurationException">No serializer has that name.</exception>
+    public static string? DefaultOf(ExtendedActorSystem system, string plugin)
     {
+        if (system.Settings.Config.GetString($"{plugin}.serializer", null) is not { Length: > 0 } name)
+            return null;
         var names = system.Settings.Config.GetConfig("akka.actor.serializers").AsEnumerable().Select(one => one.Key);
         if (system.Settings.Setup.Get<SerializationSetup>() is { HasValue: true } inCode)
             names = names.Concat(inCode.Value.CreateSerializers(system).Select(one => one.Alias));
         var known = names.Order(StringComparer.Ordinal).ToList();
-        if (_byDefault is { Length: > 0 } && !known.Contains(_byDefault))
-            system.Log.Warning(
-                "{0}.serializer is '{1}', but no serializer has that name. So types without a binding are written as "
-                + "JSON, which loses private fields. Use one of these names: {2}",
-                plugin, _byDefault, string.Join(", ", known));
-        return new Serialization(system);
+        return known.Contains(name)
+            ? name
+            : throw new ConfigurationException(
+                $"{plugin}.serializer is '{name}', but no serializer has that name. Use one of these: "
+                + string.Join(", ", known));
     }
 }
+
+/// <summary>A type would be written as JSON, although it has been stored with another serializer.</summary>
+internal sealed class LostSerializerException(string message) : ConfigurationException(message);

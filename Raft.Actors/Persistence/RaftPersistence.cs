@@ -35,6 +35,7 @@ public sealed class RaftPersistence
 
     private RaftPersistence(ExtendedActorSystem system, string plugin)
     {
+        _ = Payloads.DefaultOf(system, plugin);     // fails the start, and not the first write
         var member = new JournalMember(system, plugin);
         var timeout = member.Plugin.Span("timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10));
         var (pendingBytes, commandBytes) = (member.Plugin.Size("max-pending-size", 1, 1 << 30), member.CommandBytes);

@@ -5,8 +5,8 @@ using Raft.Persistence.Machine;
 namespace Raft.Persistence;
 
 /// <summary>
-/// Reads a sample of an import as an actor would, and asks which serializer would write it. So the warning about a lost
-/// serializer setting comes while nothing has been written with the wrong one.
+/// Reads a sample of an import as an actor would, and asks which serializer would write it. So a lost serializer
+/// setting fails the import, while nothing has been written with the wrong one.
 /// </summary>
 /// <param name="system">The actor system.</param>
 /// <param name="plugin">The plug-in that will write such values.</param>
@@ -44,9 +44,9 @@ internal sealed class SerializerCheck(ExtendedActorSystem system, string plugin)
                 && payloadOf(one) is { Serializer: not (null or Payloads.JsonId) } payload)
                 _payloads.Choose(_serializers.Value, _payloads.Read(payload));
         }
-        catch (Exception unknown) when (unknown is not OutOfMemoryException)
+        catch (Exception unknown) when (unknown is not (OutOfMemoryException or LostSerializerException))
         {
-            // A program that only copies has none of the application's types. Their next write warns instead.
+            // A program that only copies has none of the application's types. Their next write is refused instead.
         }
 
         return one;

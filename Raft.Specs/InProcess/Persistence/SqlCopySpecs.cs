@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
@@ -60,26 +59,30 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
     }
 
     [Theory]
-    [InlineData("null", "null", 2, 1)]
-    [InlineData("Loose", "loose", 1, 1)]        // Akka.NET ignores an unknown name
-    [InlineData("loose", "null", 1, 0)]
-    [InlineData("loose", "loose", 0, 0)]
-    public async Task The_import_and_a_write_warn_of_a_type_that_is_left_to_JSON(
-        string journal, string snapshots, int inImport, int inWrites)
+    [InlineData("null", "loose")]
+    [InlineData("loose", "null")]
+    public async Task The_import_refuses_a_type_that_would_be_left_to_JSON(string journal, string snapshots)
     {
-        var (raft, log) = await ImportLoose(journal, snapshots);
-        Assert.Equal(inImport, log.Count);
+        var refusal = await Assert.ThrowsAsync<LostSerializerException>(() => ImportLoose(journal, snapshots));
 
-        await raft.Replay("a");
-        await raft.Write("a", 4, new Loose(), new Loose(), new Note("bound"));
+        Assert.Contains("loses private fields", refusal.Message);
+    }
 
-        Assert.Equal(inImport + inWrites, log.Count);
+    [Fact]
+    public async Task So_does_a_write_after_the_setting_is_lost()
+    {
+        var raft = await ImportLoose("loose", "loose");
+        var payloads = new Payloads((ExtendedActorSystem)raft.System, "a-plug-in-without-the-setting");
+
+        var read = payloads.Read(new Payload(LooseSerializer.Id, "", new byte[] { 1 }));
+
+        Assert.Throws<LostSerializerException>(() => payloads.Write(read));
     }
 
     [Fact]
     public async Task Neither_the_import_nor_a_recovery_decides_the_serializer_for_another_plug_in()
     {
-        var (raft, _) = await ImportLoose("null", "loose");
+        var raft = await ImportLoose("json", "loose");
 
         await raft.Replay("a");
 
@@ -89,23 +92,22 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
     [Fact]
     public async Task The_plug_ins_serializer_also_writes_a_type_that_was_sent_as_JSON_before()
     {
-        var (raft, log) = await ImportLoose("loose", "loose");
+        var raft = await ImportLoose("loose", "loose");
         Assert.IsType<NewtonSoftJsonSerializer>(raft.System.Serialization.FindSerializerFor(new Loose()));
 
         await raft.Replay("a");
         await raft.Write("a", 4, new Loose());
 
-        Assert.Equal((0, 0), (log.Count, log.UnknownNames));
         var payloads = new Payloads((ExtendedActorSystem)raft.System, RaftPersistence.JournalId);
         Assert.Equal(LooseSerializer.Id, payloads.Write(new Loose()).Serializer);
     }
 
     [Fact]
-    public async Task A_serializer_name_that_does_not_exist_is_reported()
+    public async Task A_serializer_name_that_does_not_exist_fails_the_start()
     {
-        var (_, log) = await ImportLoose("Loose", "loose");
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => ImportLoose("Loose", "loose"));
 
-        Assert.Equal(1, log.UnknownNames);
+        Assert.Contains("no serializer has that name", $"{refusal}");
     }
 
     [Theory]
@@ -233,7 +235,7 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         await Task.WhenAll(source.System.Terminate(), raft.System.Terminate(), target.System.Terminate());
     }
 
-    private async Task<(JournalProbe Raft, JsonWarnings Log)> ImportLoose(string journal, string snapshots)
+    private async Task<JournalProbe> ImportLoose(string journal, string snapshots)
     {
         var known = $"akka.actor.serializers.loose = \"{typeof(LooseSerializer).FullName}, Raft.Specs\"";
         var file = NewFile;
@@ -244,13 +246,10 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
             {{known}}
             {{RaftPersistence.JournalId}}.serializer = {{journal}}
             {{RaftPersistence.SnapshotStoreId}}.serializer = {{snapshots}}
-            akka { loglevel = WARNING, loggers = [] }
             """);
-        var log = new JsonWarnings();
-        raft.System.EventStream.Subscribe(log, typeof(Warning));
         using var database = Connect(file);
         await SqlCopy.Import(raft.System, database);
-        return (raft, log);
+        return raft;
     }
 
     /// <summary>An event without a binding.</summary>
@@ -267,26 +266,6 @@ public sealed class SqlCopySpecs(JournalSystems systems) : IClassFixture<Journal
         public override byte[] ToBinary(object obj) => [1];
 
         public override object FromBinary(byte[] bytes, Type type) => new Loose();
-    }
-
-    /// <summary>Counts on the thread that logs, so a spec need not wait.</summary>
-    private sealed class JsonWarnings : MinimalActorRef
-    {
-        public int Count { get; private set; }
-
-        public int UnknownNames { get; private set; }
-
-        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "warnings";
-
-        public override IActorRefProvider Provider => throw new NotSupportedException("there is no actor system");
-
-        protected override void TellInternal(object message, IActorRef sender)
-        {
-            if ($"{message}".Contains("now writes it as JSON", StringComparison.Ordinal))
-                Count++;
-            if ($"{message}".Contains("no serializer has that name", StringComparison.Ordinal))
-                UnknownNames++;
-        }
     }
 }
 
