@@ -108,11 +108,11 @@ internal sealed class SqliteJournal : ActorBase
         {
             if (SqliteFile.FullPathOf(_config, Section) is { } fullPath)
                 JournalGuard.BeforeOpening(fullPath, Context.System.Settings.Config);
-            _lock = NodeLock.Take(Context.System, _config);
             if (IsRemote(file))
-                Context.GetLogger().Warning(
-                    "{0} is on a network file system. SQLite's log does not work reliably there, and the node can lose "
-                    + "data: use a local disk", file);
+                throw new Akka.Configuration.ConfigurationException(
+                    $"{file} is on a network file system, where SQLite's log can lose data. Move the whole data "
+                    + "folder to a local disk or a block device");
+            _lock = NodeLock.Take(Context.System, _config);
         }
 
         _opened?.Verify();
