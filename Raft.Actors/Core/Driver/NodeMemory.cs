@@ -52,11 +52,14 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
     /// <summary>How much the state may still grow in memory.</summary>
     public long Room => Account.Room(MemoryShare.State, Lasting);
 
-    /// <summary>
-    /// Whether commands that grow the state must be refused. This is never true for a state machine that reports no
-    /// size: the node could not tell which commands shrink it, and would refuse all of them for ever.
-    /// </summary>
-    public bool IsFull => Room <= 0 && node.Applier.StateBytes > 0;
+    /// <summary>Whether commands that grow the state must be refused.</summary>
+    public bool IsFull => Room <= 0;
+
+    /// <summary>What to do about that. Without a reported size, only a snapshot shows that data is gone.</summary>
+    public string Remedy => node.Applier.StateBytes > 0
+        ? "Delete data, or give all nodes more memory"
+        : "Give all nodes more memory, or delete data and run raft snapshot. A command that deletes data is accepted "
+            + "only if MayGrow returns false for it";
 
     /// <summary>
     /// The memory shares that this node reports as exhausted to its leader, whose process may have more room. A share
@@ -78,15 +81,11 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
 
     public bool HasTooMuchHistory => Account[MemoryShare.History] > Account.Allowance(MemoryShare.History);
 
-    /// <summary>Whether the state's share is exceeded if the tolerated timers and effects count too.</summary>
-    public bool HasTooMuchPendingWork =>
-        Account.Tolerated > 0 && Account.Plan.Held(MemoryShare.State) > Account.Plan.LimitOf(MemoryShare.State);
-
     private long Lasting => _machine.Fixed + node.Applier.SessionBytes;
 
     /// <summary>Describes a share that is used up, for clients and for the log output.</summary>
     public string Describe(string what, MemoryShare share) =>
-        $"{what} on {node.Settings.Node}: {Account.Plan.Held(share)} bytes, of a share of "
+        $"{what} on {node.Settings.Node}: {Account.Plan.Used(share)} bytes, of a share of "
         + $"{Account.Plan.LimitOf(share)} in raft.memory";
 
     /// <summary>Records the <see cref="Shortage"/> of a peer.</summary>
@@ -128,12 +127,8 @@ internal sealed class NodeMemory(INodeState node, Func<long> imageBytes)
         if (applier.IsRestoring)
             return;
         _machine = MeasureMachine();
-        // Timers and effects cause refusals only with raft.state-share, so that an upgrade stops no working group.
         var work = (node.Abilities.PendingWork?.MemoryBytes ?? 0) * node.Abilities.Copies;
-        if (Account.Plan.HasFixedState)
-            _machine = _machine with { Fixed = _machine.Fixed + work };
-        else
-            Account.Tolerated = work;
+        _machine = _machine with { Fixed = _machine.Fixed + work };
         Account[MemoryShare.Log] = node.Ledger.Log.MemoryUpTo(applier.AppliedIndex) + _machine.Changes;
         Account[MemoryShare.Movable] = _machine.Movable;
         Account[MemoryShare.History] = _machine.History;

@@ -13,7 +13,6 @@ internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxV
     private readonly long[] _used = new long[MemoryShares.All.Count];
     private readonly long[] _limits = [.. MemoryShares.All.Select(amount.LimitOf)];
     private ImmutableList<Func<long>> _budgets = [];
-    private long _tolerated;
     private int _nodes;
     private int _disks;
 
@@ -23,9 +22,6 @@ internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxV
     }
 
     public long Amount => amount.Bytes;
-
-    /// <summary>Whether the operator has sized the state's share, which then has no slack for anything.</summary>
-    public bool HasFixedState => amount.StateBytes is not null;
 
     /// <summary>
     /// The most memory of the items that one command may load, which it holds all at once. It follows the real heap,
@@ -37,10 +33,6 @@ internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxV
 
     public long Used(MemoryShare share) =>
         share == MemoryShare.Clients ? _budgets.Sum(used => used()) : Volatile.Read(ref _used[(int)share]);
-
-    /// <summary>All that a share holds, with what is only <see cref="Account.Tolerated"/>.</summary>
-    public long Held(MemoryShare share) =>
-        Used(share) + (share == MemoryShare.State ? Volatile.Read(ref _tolerated) : 0);
 
     /// <summary>Counts a budget within <see cref="MemoryShare.Clients"/>, until the result is disposed.</summary>
     /// <param name="used">Returns the bytes in use. Any thread calls it.</param>
@@ -80,19 +72,6 @@ internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxV
         /// <summary>The limit for the states of a machine that wait for their commit, or for a reader.</summary>
         public long StepBytes => Math.Max(LeastStepBytes, EqualPart(MemoryShare.Clients) / 2);
 
-        /// <summary>State that the node reports and warns of, but for which no command is refused.</summary>
-        public long Tolerated
-        {
-            get;
-            set
-            {
-                if (_hasLeft || value == field)
-                    return;
-                Interlocked.Add(ref plan._tolerated, value - field);
-                field = value;
-            }
-        }
-
         public long this[MemoryShare share]
         {
             get => _held[(int)share];
@@ -130,7 +109,6 @@ internal sealed class MemoryPlan(MemoryAmount amount, long heapBytes = long.MaxV
                 return;
             foreach (var share in MemoryShares.All)
                 this[share] = 0;
-            Tolerated = 0;
             _hasLeft = true;
             plan.Count(-1, hasDisk);
         }

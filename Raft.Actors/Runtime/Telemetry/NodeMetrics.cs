@@ -94,7 +94,7 @@ internal sealed class NodeMetrics
         }
 
         Meter.CreateObservableGauge(
-            "raft.memory.used", () => MeasureShares((plan, share) => plan.Held(share)), "By",
+            "raft.memory.used", () => MeasureShares((plan, share) => plan.Used(share)), "By",
             "Memory that the groups of this process hold, by share");
         Meter.CreateObservableGauge(
             "raft.memory.limit", () => MeasureShares((plan, share) => plan.LimitOf(share)), "By",

@@ -70,7 +70,6 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
     public Propose? FreeMemory()
     {
         WarnOfSize();
-        WarnOfPendingWork();
         var isTooLong = Memory.HasTooMuchHistory
             || (Memory.MemberShortOf(Shortage.History) is not null && node.Now - RetryDelay >= _freeAt);
         if (node.Role is not Leader leader || node.Now < _freeAt || (!isTooLong && WhyFull(0) is null))
@@ -95,8 +94,7 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
             ? $"the state has {node.Applier.StateBytes} bytes; the limit is {node.Settings.MaxStateBytes} "
                 + "(raft.max-state-size)"
         : Memory.IsFull
-            ? $"{Memory.Describe("the state has filled its memory", MemoryShare.State)}. Delete data, or give all "
-                + "nodes more memory"
+            ? $"{Memory.Describe("the state has filled its memory", MemoryShare.State)}. {Memory.Remedy}"
         : Memory.MemberShortOf(Shortage.State) is { } member ? Lacks(member, "state")
         : snapshots.HasFailed && Memory.IsLogFull
             ? $"{Memory.Describe("snapshots fail, so the Raft log has filled its memory", MemoryShare.Log)}. The log "
@@ -134,29 +132,13 @@ internal sealed class Admission(INodeState node, INodeThread thread, Requests re
         return new CommandAnswer.NotCommitted(reason);
     }
 
-    private void WarnOfPendingWork()
-    {
-        if (Memory.HasTooMuchPendingWork && Memory.Room > 0 && _warnings.Allows(nameof(WarnOfPendingWork)))
-            thread.Warn(
-                $"{Memory.Describe("With its timers and effects, the state is too large", MemoryShare.State)}. No "
-                + "command is refused for them, so all nodes can run out of memory. Give them more, or set "
-                + "raft.state-share, which enforces the share", null);
-    }
-
     private void WarnOfSize()
     {
-        var (hasOutgrown, supported) = (Memory.Room <= 0 && !Memory.IsFull, node.Abilities.SupportedBytes);
-        if (!(hasOutgrown || (supported < long.MaxValue && node.Applier.StateBytes > supported))
-            || !_warnings.Allows(this))
-            return;
-        thread.Warn(
-            hasOutgrown
-                ? $"{Memory.Describe("The state has outgrown its memory", MemoryShare.State)}. The leader cannot "
-                    + "refuse growth, because the state machine reports no size. Give all nodes more memory, and "
-                    + "override MayGrow and EstimatedBytes (StateBytes in an IStateMachine)"
-                : $"The state has {node.Applier.StateBytes >> 20} MiB, and {supported >> 20} MiB are supported. "
-                    + "Backups, repairs and new members take ever longer. Delete data, or set raft.max-state-size to "
-                    + "the size that you accept",
-            null);
+        var supported = node.Abilities.SupportedBytes;
+        if (supported < long.MaxValue && node.Applier.StateBytes > supported && _warnings.Allows(this))
+            thread.Warn(
+                $"The state has {node.Applier.StateBytes >> 20} MiB, and {supported >> 20} MiB are supported. Backups, "
+                + "repairs and new members take ever longer. Delete data, or set raft.max-state-size to the size that "
+                + "you accept", null);
     }
 }

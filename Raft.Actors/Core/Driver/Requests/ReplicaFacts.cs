@@ -23,7 +23,7 @@ internal sealed record ReplicaFacts(
         // Without an estimate, the account has the latest snapshot, and the log may all have gone into the state since.
         return new(
             status, node.Ledger.History?.Id ?? 0, node.Ledger.ConfigurationIndex, node.Replay.IsPending,
-            account[MemoryShare.State] + account.Tolerated + (status.StateBytes is null ? log : 0),
+            account[MemoryShare.State] + (status.StateBytes is null ? log : 0),
             ((node.Abilities.WritesResults ? DiskPlan.Factor : 2) * Math.Max(image, status.StateBytes ?? 0)) + log)
         {
             NeedsEarlierClass = node.Succession?.NeedsEarlierClass == true,

@@ -14,33 +14,51 @@ namespace Raft.Specs.InProcess.Typed.Immutable;
 /// <summary>What a RaftMachine holds besides its state, and the share that it gets.</summary>
 public sealed class MachineMemorySpecs
 {
-    private const string Warning = "With its timers and effects, the state is too large";
-
     [Fact]
-    public void By_default_timers_beyond_the_share_are_counted_and_reported_and_nothing_is_refused()
+    public void Timers_count_towards_the_share_until_their_node_stops()
     {
         using var cluster = WithManyTimers("raft.memory = 2MiB");
 
-        Assert.Equal(2, cluster.Send(new Write("b")));
-        Assert.Equal(3, cluster.Log.Count(line => line.Contains(Warning)));
         var node = cluster.Follower();
         var plan = MemoryPlans.Of(node.System).For(new(2 << 20));
-        Assert.InRange(plan.Held(MemoryShare.State), 1 << 20, 2 << 20);
+        Assert.InRange(plan.Used(MemoryShare.State), 1 << 20, 2 << 20);
         cluster.Wait(node.Group().Stop());
-        Assert.Equal(0, plan.Held(MemoryShare.State));
+        Assert.Equal(0, plan.Used(MemoryShare.State));
     }
 
-    [Fact]
-    public void With_a_fixed_share_they_stop_growth_but_still_fire_and_free_it()
+    [Theory]
+    [InlineData("raft.memory = 2MiB")]
+    [InlineData("raft.state-share = 1MiB")]
+    public void Beyond_the_share_they_stop_growth_but_still_fire_and_free_it(string hocon)
     {
-        using var cluster = WithManyTimers("raft.state-share = 1MiB");
+        using var cluster = WithManyTimers(hocon);
 
         var answer = cluster.Wait(cluster.WaitForLeader().Client().TrySend(new Write("b")));
         cluster.Pass(15);
 
         Assert.IsType<CommandAnswer.StateFull>(answer.Outcome);
         Assert.Equal(802, cluster.Send(new Write("b")));
-        Assert.DoesNotContain(cluster.Log, line => line.Contains(Warning));
+    }
+
+    [Fact]
+    public void A_state_without_a_reported_size_counts_by_its_snapshot()
+    {
+        using var cluster = new RaftTestCluster(
+            node => node.Start("pile", () => new Pile()), nodes: 1, hocon: "raft.memory = 1MiB");
+        var client = cluster.WaitForLeader().Group().Client.For<Pile>();
+
+        Assert.IsType<CommandAnswer.Committed>(Keep(400_000));
+        Assert.Contains("raft snapshot", Assert.IsType<CommandAnswer.StateFull>(Keep(1)).Reason);
+        Assert.IsType<CommandAnswer.Committed>(Keep(0));
+        Assert.IsType<CommandAnswer.Committed>(Keep(1));
+
+        CommandAnswer Keep(int length)
+        {
+            var outcome = cluster.Wait(client.TrySend(new Pile.Keep(length))).Outcome;
+            cluster.Snapshot(cluster.Nodes[0]);
+            cluster.Pass(1);
+            return outcome;
+        }
     }
 
     [Theory]
@@ -108,5 +126,14 @@ public sealed class MachineMemorySpecs
             cluster.Wait(Task.WhenAll(some.Select(number => client.Send(new Later($"{number,250}", 10)))));
         cluster.Pass(1);
         return cluster;
+    }
+
+    private sealed class Pile : RaftMachine<string>
+    {
+        public Pile() : base("") => Command((Keep keep) => { State = new string('x', keep.Length); });
+
+        protected override bool MayGrow(IAnyRaftCommand command) => command is not Keep { Length: 0 };
+
+        [RaftType("keep")] public sealed record Keep(int Length) : IRaftCommand;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class OwnShards(ActorSystem system, PlacedSet set)
             return null;
         // One full member stops the growth of all its shards, so a fifth stays free for that growth.
         var reserve = _memory.LimitOf(MemoryShare.State) / 5;
-        var memory = (4 * reserve) - _memory.Held(MemoryShare.State);
+        var memory = (4 * reserve) - _memory.Used(MemoryShare.State);
         return new(
             [.. groups.Select(Describe)], cluster, levels, classes, memory, (_disk.Bytes() ?? long.MaxValue) / 5 * 4,
             reserve);
