@@ -20,7 +20,6 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private static readonly Lazy<long?> DefaultMaxStateBytes =
         new(() => SettingsReader.Defaults().GetByteSize("raft.max-state-size"));
 
-    private readonly FoundingWarning _foundingWarning = new();
     private readonly ConcurrentDictionary<string, Threads.QueryLanes> _lanes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (RaftClient Client, StrongBox<OwnNode> Latest)> _clients =
         new(StringComparer.Ordinal);
@@ -53,6 +52,13 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         if (system.Settings.Setup.Get<NodeEnvironment>() is { HasValue: true } test)
             setup = test.Value.Adjust(setup);
         setup = recipe.Adjust?.Invoke(setup) ?? setup;
+        var founders = FoundersRule.Of(recipe, autopilot, isSimulated: setup.Peers is not RemotePeers);
+        if (founders != settings.Consensus.Founders)
+        {
+            var consensus = setup.Settings.Consensus with { Founders = founders };
+            setup = setup with { Settings = setup.Settings with { Consensus = consensus } };
+        }
+
         const string frame = "akka.remote.dot-netty.tcp.maximum-frame-size";
         var isRemote = system.Provider.DefaultAddress.HasGlobalScope;
         if (setup.Peers is RemotePeers && !isRemote && settings.InitialConfiguration.Members.Count > 1)
@@ -124,7 +130,6 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         guardian.Tell(ServicesOf(group, settings), ActorRefs.NoSender);
         latest.Value = own;                     // from now on the client prefers this node
         WatchHandshakes(settings.Node, link, stopped.Task);
-        _ = _foundingWarning.Watch(group);
         return group;
     }
 

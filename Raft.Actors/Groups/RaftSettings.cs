@@ -29,8 +29,8 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The schedule for backups.</summary>
     internal BackupSettings Backups { get; init; }
 
-    /// <summary>Whether a set without placement is ready only by the evidence that a placed one needs.</summary>
-    internal bool HasStrictReadiness { get; init; }
+    /// <summary>Whether <c>raft.founders</c> is left to <see cref="FoundersRule"/>.</summary>
+    internal bool HasAutoFounders { get; init; }
 
     /// <summary>The number of hosts that hold each shard of a set, or 0 without placement.</summary>
     internal int Replicas { get; init; }
@@ -86,7 +86,7 @@ public sealed record RaftSettings : NodeSettings
             HasAutopilot = read.Switch("autopilot.enabled"),
             Replicas = replicas,
             IgnoresOtherData = read.Switch("ignore-other-data"),
-            KeepsDiskReserve = read.Switch("keep-disk-reserve"),
+            HasAutoFounders = read.IsAuto("founders"),
             Secret = ClusterSecret.Create(raft),
             Consensus = ReadConsensus(read),
             JournalPluginId = read.Text("journal-plugin"),
@@ -108,7 +108,6 @@ public sealed record RaftSettings : NodeSettings
             TransferLogBytes = read.Size("snapshot.transfer-log-size", 0, 64L << 30),
             ArchiveShare = read.Share("snapshot.archive-share", 0, 1),
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
-            HasStrictReadiness = read.Switch("strict-readiness"),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Backups = BackupSettings.Create(read, raft.GetString("backup.folder", "")),
             HoldsEffects = read.Switch("hold-effects") || read.Switch("drill"),
@@ -153,7 +152,7 @@ public sealed record RaftSettings : NodeSettings
             IdlePause = read.Span("idle-pause", TimeSpan.Zero, most),
             ElectionTimeoutMin = read.Span("election-timeout.min", least, most),
             ElectionTimeoutMax = read.Span("election-timeout.max", least, most),
-            Founders = read.OneOf<Founders>("founders"),
+            Founders = read.IsAuto("founders") ? Founders.None : read.OneOf<Founders>("founders"),
             PreVote = read.Switch("pre-vote"),
             CheckQuorum = read.Switch("check-quorum"),
             LeaseReads = read.Switch("lease-reads"),

@@ -24,7 +24,7 @@ internal static class JournalNode
         var (name, all) = (new NodeName(options.DataFolder, group), options.ToConfig().WithFallback(Defaults));
         options.Node = name.Choose(options.Node) ?? (MembersIn(options, all).Count == 0 ? NodeName.First : "");
         if (IsAloneIn(options, all))
-            BeginWithTheFounder(options, all);
+            BeginWithTheFounder(options, all, mayBeAlone: true);
         return name;
     }
 
@@ -32,9 +32,12 @@ internal static class JournalNode
     /// Only the first seed node begins the group, once it knows that no other seed node has one. Autopilot adds the
     /// other members.
     /// </summary>
-    public static void BeginWithTheFounder(RaftGroupOptions options, Config all)
+    /// <param name="options">The options of the node.</param>
+    /// <param name="all">Its whole configuration.</param>
+    /// <param name="mayBeAlone">Whether one disk is enough for the first events, as on a developer's computer.</param>
+    public static void BeginWithTheFounder(RaftGroupOptions options, Config all, bool mayBeAlone)
     {
-        if (HasDefault(options, all, "autopilot.bootstrap-expect"))
+        if (mayBeAlone && HasDefault(options, all, "autopilot.bootstrap-expect"))
             Set(options, "autopilot.bootstrap-expect", "1");
         Set(options, "autopilot.enabled", "on");
     }

@@ -60,6 +60,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         PinnedLogBytes = () => Disk.Rows.File?.PinnedLogBytes ?? 0,
         Scrub = Disk.Scrub,
         Shrink = () => Disk.Rows.Shrink(),
+        UnusedBytes = () => Disk.Rows.File?.UnusedBytes ?? 0,
         Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
     };
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Raft.Actors.Consensus;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Configuration;
@@ -70,13 +69,6 @@ internal sealed class InitVerb : Verb
         HelpName = "ID",
     };
 
-    private readonly Option<string?> _founders = new("--founders")
-    {
-        Description = "none, for production: the nodes wait for raft bootstrap. all (default): they bootstrap "
-            + "whenever all are empty",
-        HelpName = "none|all",
-    };
-
     private readonly Option<int> _httpPort =
         Port("--http-port", "Port for clients; nodes on the same host get the next ones", 8001);
     private readonly Option<int> _peerPort = Port("--peer-port", "Port for the other nodes; likewise", 9001);
@@ -90,7 +82,7 @@ internal sealed class InitVerb : Verb
                 + "for each, to copy. Only --renew overwrites files. --add sets raft.join for first nodes that "
                 + "could bootstrap a cluster by themselves.",
             "raft init --nodes 3 --out trial                 # three on this computer, on 8001 to 8003",
-            "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates --founders none",
+            "raft init --nodes 10.0.0.1,10.0.0.2,10.0.0.3 --out prod --with-certificates",
             "raft init --nodes a=db-1.lan,b=db-2.lan,c=db-3.lan --out lan --trusted-network",
             "raft init --add node-4=10.0.0.4 --out my-cluster   # later: one more node",
             "raft init --client shop --out my-cluster           # a certificate for the user shop",
@@ -98,8 +90,7 @@ internal sealed class InitVerb : Verb
     {
         foreach (var option in new Option[]
         {
-            _nodes, _add, _client, _renew, _out, _certificates, _trusted, _name, _names, _founders, _httpPort,
-            _peerPort, _json,
+            _nodes, _add, _client, _renew, _out, _certificates, _trusted, _name, _names, _httpPort, _peerPort, _json,
         })
             Add(option);
     }
@@ -111,7 +102,6 @@ internal sealed class InitVerb : Verb
         if (new[] { _nodes, _add, _client, _renew }.Count(option => line.GetValue(option) is not null) != 1)
             throw new UsageException("use either --nodes (a new cluster), --add (one more node), --client "
                 + "(a certificate for a client) or --renew (a new certificate)");
-        var founders = FoundersOf(line);
         if (line.GetValue(_client) is { } client)
             return Task.FromResult(SignClient(line, folder, client, renews: false));
         if (line.GetValue(_add) is { } added)
@@ -128,11 +118,9 @@ internal sealed class InitVerb : Verb
             if (File.Exists(folder) || (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()))
                 throw new UsageException($"--out {folder}: the folder is not empty; use an empty or new one");
             var files = new ClusterFiles(cluster, nodes, certificates, isOpen: trusted && !certificates, Names(line))
-            {
-                Founders = founders,
-            }.Write(folder);
+                .Write(folder);
             Tell(line, folder, cluster, nodes, certificates, files);
-            if (founders == Founders.None && !line.GetValue(_json))
+            if (!line.GetValue(_json))
                 TellOrder(line.InvocationConfiguration.Output);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
@@ -243,15 +231,6 @@ internal sealed class InitVerb : Verb
             throw new UsageException($"--out {folder}: {broken.Message}");
         }
     }
-
-    private Founders FoundersOf(ParseResult line) => line.GetValue(_founders)?.ToUpperInvariant() switch
-    {
-        not null when line.GetValue(_nodes) is null =>
-            throw new UsageException("--founders: is for a new cluster; for this one, set it in common.conf"),
-        null or "ALL" => Founders.All,
-        "NONE" => Founders.None,
-        _ => throw new UsageException($"--founders {line.GetValue(_founders)}: must be none or all"),
-    };
 
     private static void TellOrder(TextWriter output)
     {

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Raft.Actors.Consensus;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
 
@@ -26,9 +25,6 @@ internal sealed class ClusterFiles(
     private const string AuthorityFile = "certificates/ca.pem";
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
-
-    /// <summary>The value of <c>raft.founders</c> for a new cluster.</summary>
-    public Founders Founders { get; init; } = Founders.All;
 
     /// <summary>Writes all files into a new or empty folder.</summary>
     /// <returns>Their names, in order.</returns>
@@ -156,9 +152,8 @@ internal sealed class ClusterFiles(
         {{Lines(node => $"    {Quoted(node.Name)} = \"{node.PeerAddress}\"")}}
           }
 
-          # With none, empty nodes wait until you run `raft bootstrap`. Use that in production. With all, they found the
-          # cluster as soon as all of these members run and are empty, which also happens if their volumes are missing.
-          founders = {{(Founders == Founders.None ? "none" : "all")}}
+          # Empty nodes wait until you run `raft bootstrap`, so missing volumes never lead to an empty cluster.
+          founders = none
 
           # The leader sends a heartbeat this often.
           heartbeat-interval = 100ms

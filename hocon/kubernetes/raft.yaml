@@ -2,7 +2,7 @@
 #
 # 1. Write their files. After --also-named are the names that clients use; add that of an ingress if you have one.
 #      raft init --with-certificates --out cluster --also-named raft-clients,raft-clients.default.svc,localhost \
-#        --nodes raft-0=raft-0.raft,raft-1=raft-1.raft,raft-2=raft-2.raft --founders none
+#        --nodes raft-0=raft-0.raft,raft-1=raft-1.raft,raft-2=raft-2.raft
 # 2. Upload what the nodes need. certificates/ca.key and the tokens stay on your machine.
 #      cd cluster
 #      kubectl create secret generic raft-config $(printf -- '--from-file=%s ' *.conf secret tokens)

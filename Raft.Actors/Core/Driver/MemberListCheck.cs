@@ -19,7 +19,7 @@ internal static class MemberListCheck
             : $"raft.members differs from the members that {settings.Node} has stored ({Names(stored.Members.Keys)}), "
                 + $"and the stored ones count. {string.Join(" ", differences)} If the stored members are right, "
                 + (Bootstraps(settings) && settings.Consensus.Founders != Consensus.Founders.None
-                    ? "correct raft.members, and set raft.founders = none: without it, this node can start a second "
+                    ? "correct raft.members, and set raft.founders = none: otherwise this node can start a second "
                         + "cluster after the loss of its data"
                     : "correct raft.members");
     }

@@ -30,9 +30,6 @@ public record NodeSettings
     /// <summary>Whether an empty node takes part in a founding despite an <see cref="EmptyNodeCheck"/>.</summary>
     internal bool IgnoresOtherData { get; init; }
 
-    /// <summary>Whether a leader refuses new data for a lack of <see cref="DiskRoom"/>.</summary>
-    internal bool KeepsDiskReserve { get; init; }
-
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 

@@ -38,9 +38,6 @@ internal sealed record MachineAbilities
     /// <inheritdoc cref="IRehearsal.WritesResults"/>
     public bool WritesResults => Rehearsal is { WritesResults: true };
 
-    /// <summary>What <c>raft.on-divergence = auto</c> means for it.</summary>
-    public bool StopsIfOutvoted => IsBuiltIn;
-
     /// <summary>
     /// Replaces <see cref="IStateMachine.QueryInBackground"/>, or null. Its function takes the view only when it runs,
     /// and also returns the position of the last command in that view.
@@ -51,9 +48,6 @@ internal sealed record MachineAbilities
     /// What a background query shares with others that probably take as long: the name of its type, or its first byte.
     /// </summary>
     public Func<ReadOnlyMemory<byte>, string?> KindOf { get; init; } = query => Convert.ToHexString(query.Span[..1]);
-
-    /// <summary>Whether it serves no request on the smaller side of two histories.</summary>
-    public bool StopsWhenOutnumbered { get; init; }
 
     /// <summary>Whether the state has a version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.</summary>
     public Func<long, bool> HasRights { get; init; } = _ => true;
@@ -77,6 +71,9 @@ internal sealed record MachineAbilities
 
     /// <summary>Returns the unused space of the files. It is called like <see cref="Scrub"/>.</summary>
     public Action? Shrink { get; init; }
+
+    /// <summary>That unused space, which new data takes first. Any thread may ask.</summary>
+    public Func<long> UnusedBytes { get; init; } = () => 0;
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     public Action? EmptyLog { get; init; }

@@ -23,13 +23,13 @@ internal enum FoundingStage
 /// <param name="Stage">Whether it could take part in a founding.</param>
 /// <param name="Disk">The incarnation of its disk.</param>
 /// <param name="ClusterId">The id of its cluster.</param>
-/// <param name="CouldFoundAgain">Whether its group of several voters would found itself again from empty disks.</param>
+/// <param name="CouldFoundAgain">Whether its group of several servers would found itself again from empty disks.</param>
 internal sealed record FoundingFacts(FoundingStage Stage, long Disk, string ClusterId, bool CouldFoundAgain)
 {
     /// <summary>The advice for a node with <see cref="CouldFoundAgain"/>; otherwise null.</summary>
     public string? Hint() => CouldFoundAgain
         ? "If the nodes start without their data, for example because the volumes are not mounted, they found a new, "
-            + "empty cluster. In production, set raft.founders = none on each node."
+            + "empty cluster. Now that the cluster exists, delete raft.founders = all on each node."
         : null;
 }
 

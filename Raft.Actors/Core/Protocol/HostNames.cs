@@ -49,6 +49,9 @@ internal static class HostNames
     /// <summary>A host as a certificate has it: without brackets, and without a final dot.</summary>
     public static string InCertificate(string host) => InDns(host).Trim('[', ']').TrimEnd('.');
 
+    /// <summary>The same as <see cref="IsLoopback"/> for a <c>host:port</c>.</summary>
+    public static bool IsOnLoopback(string place) => IsLoopback(place[..Math.Max(0, place.LastIndexOf(':'))]);
+
     /// <summary>Whether the spelling alone says that a host is this machine.</summary>
     public static bool IsLoopback(string host) =>
         IPAddress.TryParse(host, out var address) ? IPAddress.IsLoopback(address) : InCertificate(host) == "localhost";

@@ -3,9 +3,7 @@ using Raft.Actors.Timing;
 
 namespace Raft.Actors;
 
-/// <summary>
-/// The order to found groups that have <c>raft.founders = none</c>. It is the same as <c>raft bootstrap</c>.
-/// </summary>
+/// <summary>The order to found groups whose empty nodes wait. It is the same as <c>raft bootstrap</c>.</summary>
 public static class RaftBootstrap
 {
     internal const string NoGroup = "This process has no node of any group. Ask one that has a data folder.";

@@ -7,8 +7,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors;
 
 /// <summary>
-/// With <c>raft.strict-readiness</c>, a replica that fails or hangs at its start keeps its host unready. Without
-/// placement the hosts send no reports, so this asks them whether it still votes, and whether theirs have failed too.
+/// A replica that fails or hangs at its start keeps its host unready. Without placement the hosts send no reports, so
+/// this asks them whether it still votes, and whether theirs have failed too.
 /// </summary>
 internal sealed class FailedStartWatch(ShardSet set) : UntypedActor, IWithTimers
 {

@@ -50,16 +50,13 @@ internal sealed class ShardSet(ExtendedActorSystem system, string name)
                 return (Placed ??= new(system, shard, settings, autopilot)).AddTo(setup);
             if (system.Provider.DefaultAddress.HasGlobalScope && setup.Refusal is null)
                 _watch ??= system.ActorOf(Props.Create(() => new GuestWatch(this)));
-            if (settings.HasStrictReadiness)
-                _failures ??= system.ActorOf(Props.Create(() => new FailedStartWatch(this)));
+            _failures ??= system.ActorOf(Props.Create(() => new FailedStartWatch(this)));
             return setup;
         }
     }
 
     /// <inheritdoc cref="HealthFacts.NeedsEvidence"/>
-    public bool NeedsEvidenceOf(RaftGroup shard) => Placed is null
-        ? shard.Settings.HasStrictReadiness
-        : Placed.Latest?.Excused.Contains(shard.Link.Shard!.Index) != true;
+    public bool NeedsEvidenceOf(RaftGroup shard) => Placed?.Latest?.Excused.Contains(shard.Link.Shard!.Index) != true;
 
     /// <summary>A function for what placement has last found wrong with a shard.</summary>
     public Func<Symptom[]?> SymptomsOf(Driver.ShardPlace shard) => () => Placed?.Latest?.Symptoms[shard.Index];

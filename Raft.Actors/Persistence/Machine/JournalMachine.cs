@@ -32,10 +32,10 @@ internal sealed class JournalMachine : IDurableStateMachine, IHashedState
         Hashed = this,
         IsBuiltIn = true,
         FloorLevel = JournalOperation.Expect.Level,
-        StopsWhenOutnumbered = true,            // actors on both sides would store different events under one number
         Configure = members => _members = members,
         Scrub = Scrub,
         Shrink = () => _state.Rows.Shrink(),
+        UnusedBytes = () => _state.Rows.File?.UnusedBytes ?? 0,
         SupportedBytes = SupportedBytes,
         EmptyLog = () => _state.Rows.EmptyLog(),
         PinnedLogBytes = () => _state.Rows.File?.PinnedLogBytes ?? 0,

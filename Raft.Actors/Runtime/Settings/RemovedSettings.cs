@@ -16,6 +16,8 @@ internal static class RemovedSettings
         ("caught-up-entries", "a learner becomes a voter when it lacks only recent entries"),
         ("vote-by-mark", "a node that has lost entries waits for a leader or for all other voters"),
         ("accept-lost-entries", "a journal must be in its data folder, and raft recover accepts a loss"),
+        ("keep-disk-reserve", "a leader always keeps the reserve"),
+        ("strict-readiness", "a host is always unready while its release cannot run one of its shards"),
         ("journal-dispatcher.throughput", Threads),
         ("journal-dispatcher.dedicated-thread-pool", Threads),
         ("journal.table-name", Tables),

@@ -95,6 +95,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         BeginEpoch = BeginEpoch,
         Scrub = Scrub,
         Shrink = () => _store.Shrink(),
+        UnusedBytes = () => _store.UnusedBytes,
         LastChange = () => HasHistory ? 0 : Revision,
         BeforeRestore = lastChange => _nextLastChange = lastChange,
         Measure = Measure,

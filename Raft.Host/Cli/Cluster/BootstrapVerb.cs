@@ -21,7 +21,7 @@ internal sealed class BootstrapVerb : ClientVerb
     public BootstrapVerb()
         : base(
             "bootstrap",
-            "Create a new cluster whose nodes have raft.founders = none. It asks every member, and refuses if one is "
+            "Create a new cluster from nodes that have no data yet. It asks every member, and refuses if one is "
                 + "silent or has data. It covers all groups of an application. Run it once, by hand: a script "
                 + "that runs it at each start would hide the loss of the data.",
             "raft bootstrap --dry-run        # shows the data folder of each member",

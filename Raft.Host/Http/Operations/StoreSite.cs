@@ -41,8 +41,6 @@ internal sealed class StoreSite(
     public StatusBody StatusOf(NodeStatus status, bool withCounts)
     {
         var body = StatusBody.Of(status, Node.Autopilot);
-        if (monitor?.Network is not null)
-            body = body with { Hint = null };   // the demo is meant to found itself
         return withCounts && monitor?.Watches.Counts is var (keys, leases, watchers)
             ? body with { Keys = keys, Leases = leases, Watchers = watchers }
             : body;

@@ -46,9 +46,10 @@ internal static class Faults
         ProblemCode.NotFounded => MissFounder(ward),
         ProblemCode.MemberNotAdded => ForgetToAdd(ward),
         ProblemCode.NoLeader => LoseMajority(ward),
+        ProblemCode.EntriesLost => LoseLastEntryEverywhere(ward),
         ProblemCode.VoteWithheld => LoseLastEntry(ward),
         ProblemCode.Outnumbered => Outnumber(ward),
-        ProblemCode.AwaitsVoters => Recover(ward),
+        ProblemCode.AwaitsVoters => Recover(ward, ward.Start()),
         ProblemCode.CutOff => CutOneWay(ward),
         ProblemCode.OtherHistory => Secede(ward),
         ProblemCode.MemberTooOld => AddOldVersion(ward),
@@ -89,7 +90,7 @@ internal static class Faults
     private static Fault Diverge(Ward ward, bool stops)
     {
         Dictionary<TestNode, Ward.Counter> machines = [];
-        ward.Start(hocon: stops ? "raft.on-divergence = stop" : "", machine: node => machines[node] = new());
+        ward.Start(hocon: stops ? "" : "raft.on-divergence = report", machine: node => machines[node] = new());
         machines[ward.Follower].Total = 100;
         ward.Count();
         return new(stops ? ward.Follower : ward.Leader, ward.Follower, problem => ward.Type(problem.Command!));
@@ -154,6 +155,19 @@ internal static class Faults
         return new(ward.Follower, ward.Follower, _ => ward.Restart(dead));
     }
 
+    private static Fault LoseLastEntryEverywhere(Ward ward)
+    {
+        var survivor = ward.Start();
+        ward.Count();
+        ward.Pass(1);
+        var nodes = ward.Cluster.Nodes.ToList();
+        nodes.ForEach(ward.Cluster.Crash);
+        foreach (var node in nodes)
+            ward.Cluster.World.Disk.LoseLast(StoredNode.IdOf(ward.Group, new NodeId(node.Name)), events: 1);
+        nodes.ForEach(node => ward.Restart(node));
+        return new(survivor, survivor, problem => Recover(ward, survivor).Cure(problem));
+    }
+
     private static Fault Outnumber(Ward ward)
     {
         var (alone, other) = (ward.Start(nodes: 1), ward.Join());
@@ -161,9 +175,8 @@ internal static class Faults
         return new(alone, alone, _ => ward.Cluster.Crash(other));
     }
 
-    private static Fault Recover(Ward ward)
+    private static Fault Recover(Ward ward, TestNode survivor)
     {
-        var survivor = ward.Start();
         var (settings, lost) = (survivor.Group().Settings, ward.Cluster.Nodes.Except([survivor]).ToList());
         lost.ForEach(ward.Erase);
         ward.Cluster.Restart(survivor, _ => { });
@@ -228,7 +241,11 @@ internal static class Faults
         ward.Cluster.Isolate(ward.Follower);
         ward.Count(800);
         if (isNew)
-            ward.Restart(ward.Follower);
+        {
+            ward.Cluster.Crash(ward.Follower);
+            ward.Restart(ward.Follower, settings => settings with { OnReplayChange = ReplayChangeAction.Report });
+        }
+
         ward.Cluster.Heal();
         return new(ward.Follower, ward.Follower, _ => ward.Pass(10));
     }
@@ -334,7 +351,7 @@ internal static class Faults
 
     private static Fault DelaySnapshotOfOldCommands(Ward ward)
     {
-        ward.Boot(nodes: 1, machine: _ => new Diary());
+        ward.Boot(nodes: 1, "raft.replay.on-change = report", _ => new Diary());
         var node = ward.Cluster.Nodes[0];
         ward.Erase(node);
         ward.Restart(node, settings => settings with { LibraryLevel = FeatureLevel.Records - 1 });

@@ -78,7 +78,7 @@ public sealed class FloorSpecs : IDisposable
             Cluster.Crash(old);
         _ward.Pass(60);
 
-        Assert.Equal(FeatureLevel.KnownLibrary, LevelOfLog.Library);
+        Assert.Equal(isUpgraded ? FeatureLevel.KnownLibrary : FeatureLevel.OldestLibrary, LevelOfLog.Library);
         Assert.IsType<CommandAnswer.Committed>(Send(new byte[] { 0 }));
         Assert.DoesNotContain(Cluster.Nodes[0].Group().Problems(), one => one.Code == ProblemCode.MemberTooOld);
     }

@@ -29,7 +29,8 @@ internal static class ReleaseFaults
     private static Fault Deploy(Ward ward, int nodes, Func<IStateMachine> release)
     {
         var isDeployed = false;
-        var leader = ward.Start(nodes, machine: _ => isDeployed ? release() : new Cafe(10));
+        var leader = ward.Start(
+            nodes, hocon: "raft.replay.on-change = report", machine: _ => isDeployed ? release() : new Cafe(10));
         var node = nodes == 1 ? leader : ward.Follower;
         ward.Cluster.Wait(ClientOf(leader).Send(new Cafe.Sell()));
         ward.Pass(1);

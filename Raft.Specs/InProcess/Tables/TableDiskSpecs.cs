@@ -149,7 +149,7 @@ public sealed class TableDiskSpecs : IDisposable
     [Fact]
     public void Disks_that_fill_together_refuse_new_data_while_reads_and_deletions_go_on()
     {
-        var users = new UserTables(_ward, hocon: "raft.keep-disk-reserve = on");
+        var users = new UserTables(_ward);
         users.Send(new Put(1, "ana", Length: 200_000));
         users.Send(new Put(2, "bob"));
         foreach (var node in Cluster.Nodes)
@@ -167,15 +167,21 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
-    public void Unless_an_operator_asks_for_that_they_only_warn()
+    public void The_room_that_deletions_leave_inside_the_file_counts_as_free()
     {
         var users = new UserTables(_ward, nodes: 1);
-        users.Send(new Put(1, "ana", Length: 200_000));
-        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 50_000;
+        for (var key = 1; key <= 10; key++)
+            users.Send(new Put(key, "", Length: 100_000));
+        Cluster.Wait(_ward.Leader.Group().Client.TakeSnapshot(Ward.Limit));
+        _ward.Leader.ImagesOf(_ward.Group).FreeBytes = 400_000;
+        _ward.Pass(5);
+        Assert.IsType<CommandAnswer.StateFull>(users.Get(client => client.TrySend(new Put(11, "cem"))).Outcome);
+
+        users.Send(new Put(1, ""));
+        Cluster.Wait(_ward.Leader.Group().Client.TakeSnapshot(Ward.Limit));
         _ward.Pass(5);
 
-        Assert.Equal(2, users.Send(new Put(2, "bob")));
-        Assert.Equal(ProblemCode.DiskLow, _ward.Leader.Group().Problems().Single().Code);
+        Assert.Equal(11, users.Send(new Put(11, "cem")));
     }
 
     [Theory]

@@ -43,7 +43,6 @@ public sealed partial class TemplateSpecs : IDisposable
         Assert.Contains($"\"{Machine}.dll\"]", await Read($"{Machine}/{Machine}/Dockerfile"));
         Assert.Contains(": RaftTableMachine", await Read($"{Machine}/{Machine}/Inventory.cs"));
         Assert.Contains(": RaftMachine<", await Read($"{InMemory}/{InMemory}/Inventory.cs"));
-        Assert.Contains("onChange", await Read($"{InMemory}/{InMemory}/appsettings.json"));
         foreach (var (file, setting) in new[] { ("kubernetes.yaml", "backup:log"), ("appsettings.Laptop.json", "log") })
         {
             Assert.Contains(setting, await Read($"{Machine}/{Machine}/{file}"));

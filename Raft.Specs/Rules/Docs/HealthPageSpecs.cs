@@ -72,14 +72,14 @@ public sealed class HealthPageSpecs
         ];
 
         Expect(
-            OfShards, "set", ["one shard, while the others work", "code", "`live`", "`ready`", "`ready`, if strict"],
+            OfShards, "set", ["one shard, while the others work", "code", "`live`", "`ready`"],
             from row in rows
-            let shards = new HealthFacts[] { row.Facts with { Shard = "bank-1" }, new(Self, [], Shard: "bank-2") }
+            let own = row.Facts with { Shard = "bank-1", NeedsEvidence = true }
+            let shards = new HealthFacts[] { own, new(Self, [], Shard: "bank-2", NeedsEvidence: true) }
             let code = HostHealth.Of(HealthProbe.Ready, shards).Codes.Single()
             select new[]
             {
                 row.Situation, $"`{code}`", Verdict(HealthProbe.Live, shards), Verdict(HealthProbe.Ready, shards),
-                Verdict(HealthProbe.Ready, [.. shards.Select(one => one with { NeedsEvidence = true })]),
             });
     }
 

@@ -26,8 +26,6 @@ public sealed class KindsPageSpecs
             ("**Durability:** the log holds", can => can.WritesResults ? "changed rows" : "commands"),
             ("**Divergence:** the nodes compare",
                 can => can is { Hashed: null, Immutable: null } ? "replies" : "state and replies"),
-            ("by default, [an outvoted node](repairs.md#nodes-that-differ)",
-                can => can.StopsIfOutvoted ? "stops serving" : "keeps serving"),
             ("**Size:** a large state is", can => can.Scrub is null ? "in memory" : "on disk"),
             ("[the memory plan](memory.md) counts its size", can => can.Scrub is null ? $"× {can.Copies}" : "÷ 512"),
             ("by default, the node warns above",

@@ -85,6 +85,12 @@ internal sealed partial class SimulatedCluster
         }
     }
 
+    /// <summary>
+    /// Whether a node replays its log before it takes a role, as one with a user's state machine does. Otherwise it
+    /// waits for a leader's commit index, as in the paper, and as the library's own state machines do.
+    /// </summary>
+    public bool ReplaysFirst { get; init; }
+
     /// <summary>Changes the settings of each node, or null.</summary>
     public Func<NodeSettings, NodeSettings>? Adjusts
     {
@@ -330,6 +336,7 @@ internal sealed partial class SimulatedCluster
         RetainEntries = Retain,
         SessionIdleLimit = SessionIdleLimit,
         MarkInterval = TimeSpan.FromMilliseconds(20),
+        OnReplayChange = ReplaysFirst ? ReplayChangeAction.Stop : ReplayChangeAction.Report,
     };
 
     private ConsensusSettings ChangeLease(SimulatedNode node) => ((node.Ordinal + node.Crashes) % 3) switch

@@ -28,6 +28,7 @@ internal sealed class SimulationRun
             BreaksConnections = plan.Has(FaultKinds.BrokenConnection),
             SavesSlowly = plan.Has(FaultKinds.SlowDisk),
             ChangesLeases = plan.ChangesLeases,
+            ReplaysFirst = plan.Seed % 3 == 0,
             Adjusts = plan.HasArchive ? settings => settings with { ArchiveShare = 1, ArchivePartBytes = 200 } : null,
             OnLine = trace,
         };

@@ -32,7 +32,7 @@ internal enum Founders
 /// <param name="replica">The state that all roles of the node use.</param>
 internal sealed class Founding(Replica replica)
 {
-    private const string NoOrder = "it is empty, and raft.founders is none. If this cluster has ever had data, check "
+    private const string NoOrder = "it is empty, and waits for an order. If this cluster has ever had data, check "
         + "the data folder, or restore a backup. Only if it is new, run raft bootstrap";
 
     private static readonly TimeSpan LeastPermission = TimeSpan.FromMinutes(1);
@@ -240,7 +240,6 @@ internal sealed class Founding(Replica replica)
             return null;
         if (AwaitsBootstrap)
             return NoOrder;
-        return $"it waits until {string.Join(", ", Unheard)} confirms that it is empty too. Start all first members"
-            + (HasOrder ? "" : ", or set raft.founders = majority if you are sure that this cluster is new");
+        return $"it waits until {string.Join(", ", Unheard)} confirms that it is empty too. Start all first members";
     }
 }

@@ -33,12 +33,19 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     /// <summary>How far this node's state can be trusted.</summary>
     public StateTrust StateTrust { get; private set; }
 
-    /// <summary>The comparison with the members of older releases.</summary>
+    /// <summary>The comparison with the members of other releases.</summary>
     public ReleaseComparison Releases => field ??= new(_differences, thread);
 
     /// <summary>Whether this node is known to differ from a majority, or from an older release.</summary>
     public bool IsDisputed => Releases.Symptom is not null
         || (Divergence is { HasMajority: true } found && found.Nodes.Contains(Self));
+
+    /// <summary>
+    /// Whether this node differs from another, and nothing says which is right. Clients have got their replies from
+    /// the leader's state, so only that one may answer their reads.
+    /// </summary>
+    public bool IsInDoubt =>
+        Releases.Differs || (Divergence is { HasMajority: false } found && found.Nodes.Contains(Self));
 
     /// <summary>
     /// Whether the release of any member has changed the past, or is still being checked. Each optional step that would
@@ -57,11 +64,7 @@ internal sealed class StateComparison(INodeState node, INodeThread thread, TurnO
     // Another thread changes the hashes while it restores a snapshot.
     private bool IsPossible => Interval > TimeSpan.Zero && !node.Applier.IsRestoring;
 
-    private bool StopsIfOutvoted => node.Settings.OnDivergence switch
-    {
-        DivergenceAction.Auto => node.Abilities.StopsIfOutvoted,
-        var action => action == DivergenceAction.Stop,
-    };
+    private bool StopsIfOutvoted => node.Settings.OnDivergence == DivergenceAction.Stop;
 
     /// <summary>Whether a message is from a leader that was outvoted. Each of its AppendEntries says so.</summary>
     public static bool IsFromOutvoted(Received received) => received.Message is AppendEntries { Hashes: { } reports }

@@ -5,11 +5,14 @@ namespace Raft.Actors.Driver;
 /// </summary>
 public enum ReplayChangeAction
 {
-    /// <summary>The node reports the problem <c>replay-differs</c>, and serves the changed state.</summary>
-    Report,
-
     /// <summary>The node does not start. Its data stays as it is, so the previous release can continue.</summary>
     Stop,
+
+    /// <summary>
+    /// The node reports the problem <c>replay-differs</c>, and serves the changed state. This is the way out of a
+    /// refused rollback.
+    /// </summary>
+    Report,
 }
 
 /// <summary>The cause with which a node stops for <see cref="ReplayChangeAction.Stop"/>.</summary>

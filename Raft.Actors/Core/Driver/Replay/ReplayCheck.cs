@@ -13,6 +13,7 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
     private Func<bool>? _findsMisread, _findsInSnapshot;
     private long _last;
     private bool _haveRepliesChanged;
+    private bool _hasPast = applier.AppliedIndex > 0;       // until the first command, any release may begin the state
 
     public ReplayDigest Digest => digest;
 
@@ -69,7 +70,8 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
     public bool Applied(EntryLog log)
     {
         var index = applier.AppliedIndex;
-        if (digest.Sample is { } sample && sample.Index == index && sample.Kind == applier.HashKind)
+        _hasPast = _hasPast || log[index].Kind == EntryKind.Command;
+        if (_hasPast && digest.Sample is { } sample && sample.Index == index && sample.Kind == applier.HashKind)
             _stateHash = applier.CaptureHash();
         if (index < digest.Index)
             return false;

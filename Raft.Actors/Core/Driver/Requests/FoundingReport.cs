@@ -10,7 +10,8 @@ internal static class FoundingReport
     {
         var stage = StageOf(node);
         var couldFoundAgain = stage == FoundingStage.HasHistory && node.Ledger.Configuration.Voters.Count > 1
-            && FoundsByItself(node.Settings);
+            && FoundsByItself(node.Settings)
+            && !node.Ledger.Configuration.Members.Values.All(member => HostNames.IsOnLoopback(member.Place));
         return new(stage, node.Ledger.Bootstrap!.Incarnation, node.Settings.ClusterId, couldFoundAgain);
     }
 

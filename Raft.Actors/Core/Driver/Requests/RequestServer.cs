@@ -81,8 +81,8 @@ internal sealed class RequestServer(
         if (request is not (ClientCommand
             or ClientRead { Consistency: not ReadConsistency.Stale, Query.IsEmpty: false }))
             return null;
-        return node.Serving.Has(Blockers.Outnumbered) && node.Abilities.StopsWhenOutnumbered
-            && node.Gate.Strangers is { } strangers ? NodeStatus.HistoryAlarm(strangers)
+        return node.Serving.Has(Blockers.Outnumbered) && node.Gate.Strangers is { } strangers
+            ? NodeStatus.HistoryAlarm(strangers)
             : node.Role is Leader && node.Ledger.Configuration.AwaitedVoters > 0 ? Serving.AwaitsVoters
             : null;
     }
@@ -102,6 +102,7 @@ internal sealed class RequestServer(
 
     private bool IsServedByAnyNode(IClientRequest request) => request switch
     {
+        ClientRead { Query.IsEmpty: false } when node.Comparison.IsInDoubt => false,
         ClientRead read => read.Consistency == ReadConsistency.Stale
             || (Replica.Leader is { } leader && leader != Replica.Self && !IsFasterAt(leader, read)
                 && !AsksForVersions(read)),

@@ -7,7 +7,7 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Keeps a group from filling its disks. A node with a full disk stops, which the others survive. But equal disks fill
 /// together, and then even reads would end. So the leader refuses commands that add data once the voters that still
-/// have room are no majority. A group can live on such disks for a long time, so an operator has to ask for this.
+/// have room are no majority.
 /// </summary>
 internal sealed class DiskRoom(INodeState node, IImageStore images)
 {
@@ -19,17 +19,19 @@ internal sealed class DiskRoom(INodeState node, IImageStore images)
     /// <summary>The states of all nodes on this disk.</summary>
     public long StateBytes => node.Applier.StateBytes + Account.Others.State;
 
-    /// <summary>What this node tells its leader. A state machine that reports no size is never short of room.</summary>
+    /// <summary>
+    /// What this node tells its leader. A state machine that reports no size is never short of room. The free pages in
+    /// its own file count as room, so deleting data ends the shortage.
+    /// </summary>
     public Shortage Shortage =>
         images.FreeBytes is < DiskPlan.MostForGrowth and var free && node.HasState
-        && node.Applier.StateBytes > 0 && free < DiskPlan.FreeForGrowth(StateBytes)
+        && node.Applier.StateBytes > 0 && free + node.Abilities.UnusedBytes() < DiskPlan.FreeForGrowth(StateBytes)
             ? Shortage.DiskFull
             : 0;
 
     /// <summary>Why this leader refuses commands that add data, or null.</summary>
     public string? WhyFull =>
-        node.Settings.KeepsDiskReserve && node.Role is Leader leader
-        && (Shortage != 0 || node.Memory.MemberShortOf(Shortage.DiskFull) is not null)
+        node.Role is Leader leader && (Shortage != 0 || node.Memory.MemberShortOf(Shortage.DiskFull) is not null)
             ? WhyNoMajority(leader)
             : null;
 

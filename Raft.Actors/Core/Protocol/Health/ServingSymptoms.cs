@@ -56,7 +56,7 @@ internal static class ServingSymptoms
                 ProblemCode.NotFounded, $"{empty} founds no cluster because another member has the data of one.",
                 $"Start the members that have data. {Remedies.NoMajority}"),
             _ when serving.Has(Blockers.AwaitsBootstrap) => (
-                ProblemCode.NotFounded, $"{empty} founds no cluster by itself (raft.founders = none).", null),
+                ProblemCode.NotFounded, $"{empty} founds no cluster by itself (raft.founders).", null),
             _ when serving.Has(Blockers.AwaitsFounders) => (
                 ProblemCode.NotFounded,
                 $"{empty} founds a cluster when all of raft.members run and are empty too (raft.founders).",

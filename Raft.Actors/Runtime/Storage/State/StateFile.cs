@@ -38,7 +38,7 @@ internal sealed class StateFile : IDisposable
     private readonly string _path;
     private WriteStamp _stamp;                  // of the last transaction
     private long _checkpointed;                 // the generation that the last complete checkpoint has ended
-    private long _pinnedLogBytes;
+    private long _pinnedLogBytes, _unusedBytes;
     private bool _knowsAllPages;
 
     private StateFile(string path, string tables, SavedChecksums? saved)
@@ -71,6 +71,9 @@ internal sealed class StateFile : IDisposable
     /// <summary>The size of SQLite's log if a view has kept it from being emptied, or 0. Any thread may ask.</summary>
     public long PinnedLogBytes => Volatile.Read(ref _pinnedLogBytes);
 
+    /// <summary>The size of the free pages, as of the last commit. Any thread may ask.</summary>
+    public long UnusedBytes => Volatile.Read(ref _unusedBytes);
+
     /// <summary>Opens a file, and creates it if it does not exist.</summary>
     /// <param name="path">The path.</param>
     /// <param name="tables">Creates the machine's tables and indexes if they do not exist.</param>
@@ -96,6 +99,7 @@ internal sealed class StateFile : IDisposable
         if (!_knowsAllPages || (_stamp.Since, _stamp.Position) == (0, Position))
             verify();
         _knowsAllPages = true;
+        MeasureUnused();
         try
         {
             Change(() => { });
@@ -135,6 +139,7 @@ internal sealed class StateFile : IDisposable
 
         Position = position;
         Checkpoint();
+        MeasureUnused();
         if (IsMostlyUnused())
             Shrink();
         Writer.Run("PRAGMA shrink_memory");     // the caches of many idle groups would add up
@@ -150,6 +155,7 @@ internal sealed class StateFile : IDisposable
         for (var left = Writer.Number("PRAGMA freelist_count"); left > step && PinnedLogBytes == 0; left -= step)
             Change(() => Writer.Run(FormattableString.Invariant($"PRAGMA incremental_vacuum({step})")));
         Change(() => Writer.Run("PRAGMA incremental_vacuum"));
+        MeasureUnused();
     }
 
     /// <summary>Empties SQLite's log if a view has kept the last commit from doing so.</summary>
@@ -248,6 +254,9 @@ internal sealed class StateFile : IDisposable
     }
 
     /// <summary>Whether the file has more unused pages than used ones. New data soon needs fewer of them.</summary>
+    private void MeasureUnused() =>
+        Volatile.Write(ref _unusedBytes, Writer.Number("PRAGMA freelist_count") * Writer.Number("PRAGMA page_size"));
+
     private bool IsMostlyUnused() => Writer.Number("PRAGMA freelist_count") is > LeastUnusedPages and var unused
         && unused > Writer.Number("PRAGMA page_count") / 2;
 }

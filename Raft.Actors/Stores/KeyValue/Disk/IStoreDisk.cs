@@ -32,4 +32,7 @@ internal interface IStoreDisk : IStoreView, IStateFile
 
     /// <summary>Returns all unused space to the file system.</summary>
     void Shrink();
+
+    /// <summary>That unused space. Any thread may ask.</summary>
+    long UnusedBytes => 0;
 }

@@ -67,6 +67,8 @@ internal sealed class SqliteStore : SqliteView, IStoreDisk
 
     public void Shrink() => _file.Shrink();
 
+    public long UnusedBytes => _file.UnusedBytes;
+
     public override void Dispose()
     {
         base.Dispose();

@@ -75,6 +75,9 @@ internal sealed partial class VersionedStore : IDisposable
     /// <summary>Returns the unused space of the disk. It is called like <see cref="Commit"/>.</summary>
     public void Shrink() => _items.Disk?.Shrink();
 
+    /// <inheritdoc cref="IStoreDisk.UnusedBytes"/>
+    public long UnusedBytes => _items.Disk?.UnusedBytes ?? 0;
+
     public void Dispose() => _items.Dispose();
 
     private static (long Index, StoreHistory? History) HistoryOf(IStoreView view, StoreHead head) =>

@@ -15,7 +15,7 @@ namespace Raft.Specs.InProcess.Groups.Shards;
 public sealed class LeftoverReplicaSpecs
 {
     [Fact]
-    public void A_replica_of_a_deleted_class_only_degrades_a_host_without_placement()
+    public void A_replica_of_a_deleted_class_keeps_a_host_without_placement_unready()
     {
         IReadOnlyList<RaftGroup> shards = [];
         Func<RaftMachine> release = () => new Cafe(price: 10);
@@ -29,7 +29,7 @@ public sealed class LeftoverReplicaSpecs
 
         Assert.IsType<MissingClassException>(shards[0].Stopped.Exception?.InnerException?.GetBaseException());
         var ready = cluster.Wait(cluster.Start(() => NodeChecks.Of(HealthProbe.Ready, shards)));
-        Assert.Equal(HealthStatus.Degraded, ready.Status);
+        Assert.Equal(HealthStatus.Unhealthy, ready.Status);
         Assert.Contains("cafe-1: The node has failed", ready.Description);
     }
 

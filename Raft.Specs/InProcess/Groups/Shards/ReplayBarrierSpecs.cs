@@ -15,7 +15,7 @@ public sealed class ReplayBarrierSpecs : IDisposable
     {
         _cluster = new(
             node => _shards = RaftGroups.Get(node.System).StartShards("cafe", 3, _release),
-            nodes: 1, hocon: "raft.replay.on-change = stop");
+            nodes: 1);
         Sell(_shards[2]);
         _cluster.Advance(TimeSpan.FromSeconds(1));
     }

@@ -19,10 +19,9 @@ public sealed class InitVerbSpecs : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task With_founders_none_it_prints_the_order_and_a_later_node_changes_no_other_file()
+    public async Task It_prints_the_order_and_a_later_node_changes_no_other_file()
     {
-        Assert.Equal(2, (await Init("--nodes", "3", "--founders", "some")).Code);
-        Assert.EndsWith(" bootstrap\n", (await Init("--nodes", "3", "--founders", "none")).Output);
+        Assert.EndsWith(" bootstrap\n", (await Init("--nodes", "3")).Output);
         Assert.Equal(0, (await Init("--add", "node-4=127.0.0.1")).Code);
 
         var first = NodePlan.MakeOffline([Path.Combine(Out, "node-1.conf")], [], null).Raft;
@@ -179,9 +178,10 @@ public sealed class InitVerbSpecs : IDisposable
     }
 
     [Fact]
-    public async Task After_one_more_node_no_file_starts_a_cluster()
+    public async Task After_one_more_node_no_file_starts_a_cluster_even_with_founders_all()
     {
         await Init("--nodes", "10.0.0.1", "--trusted-network");
+        await File.AppendAllTextAsync(Path.Combine(Out, "common.conf"), "raft.founders = all");
         var copy = Path.Combine(Out, "machines/node-1/node-1.conf");
         await File.AppendAllTextAsync(copy, "raft.join = off # an edit without the end of its line");
 

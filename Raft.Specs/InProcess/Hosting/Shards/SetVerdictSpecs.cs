@@ -32,7 +32,7 @@ public sealed class SetVerdictSpecs : IDisposable
     [InlineData("stop-others", 10, Healthy, Degraded, Degraded)]
     [InlineData("stop-others restart", 50, Healthy, Unhealthy, Unhealthy)]
     [InlineData("stop-others restart", 70, Healthy, Degraded, Degraded)]
-    [InlineData("restart-failing", 10, Degraded, Degraded, Degraded)]
+    [InlineData("restart-failing", 10, Degraded, Unhealthy, Degraded)]
     [InlineData("remove", 10, Healthy, Healthy, Healthy)]
     [InlineData("remove stop", 10, Healthy, Healthy, Healthy)]
     [InlineData("remove stop-others", 10, Healthy, Degraded, Degraded)]

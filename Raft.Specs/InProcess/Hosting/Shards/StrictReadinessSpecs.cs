@@ -12,16 +12,12 @@ namespace Raft.Specs.InProcess.Hosting.Shards;
 public sealed class StrictReadinessSpecs
 {
     [Theory]
-    [InlineData("off", false, HealthStatus.Degraded)]
-    [InlineData("on", false, HealthStatus.Unhealthy)]
-    [InlineData("on", true, HealthStatus.Degraded)]
-    public void The_setting_halts_the_rollout_unless_the_replica_is_left_over(
-        string setting, bool isRemoved, HealthStatus ready)
+    [InlineData(false, HealthStatus.Unhealthy)]
+    [InlineData(true, HealthStatus.Degraded)]
+    public void The_host_halts_the_rollout_unless_the_replica_is_left_over(bool isRemoved, HealthStatus ready)
     {
         Func<RaftMachine> release = () => new Cafe(price: 10);
-        using var cluster = new RaftTestCluster(
-            node => RaftGroups.Get(node.System).StartShards("cafe", 2, release),
-            hocon: $"raft.strict-readiness = {setting}");
+        using var cluster = new RaftTestCluster(node => RaftGroups.Get(node.System).StartShards("cafe", 2, release));
         var (host, client) = (cluster.Nodes[2], cluster.Nodes[0].Group("cafe-1").Client);
         cluster.Wait(cluster.Start(() => client.For<Cafe>().Send(new Cafe.Sell())));
         cluster.Advance(TimeSpan.FromSeconds(5));

@@ -16,9 +16,9 @@ public sealed class DivergenceSpecs
     [Theory]
     [InlineData("")]
     [InlineData("raft.idle-pause = 2s")]
-    public void All_nodes_report_other_results_and_all_keep_serving(string hocon)
+    public void With_the_setting_all_nodes_report_other_results_and_keep_serving(string hocon)
     {
-        using var cluster = Start(() => new Sum(), hocon);
+        using var cluster = Start(() => new Sum(), $"raft.on-divergence = report\n{hocon}");
         var (leader, odd) = (cluster.WaitForLeader(), Follower(cluster));
         ((Sum)_machines[odd.Name]).Total = 100;
 
@@ -127,7 +127,7 @@ public sealed class DivergenceSpecs
     [InlineData(2, false)]
     public void With_the_setting_your_machine_stops_serving_if_a_majority_has_other_results(int nodes, bool stops)
     {
-        using var cluster = Start(() => new Sum(), "raft.on-divergence = stop", nodes);
+        using var cluster = Start(() => new Sum(), "", nodes);
         var (leader, odd) = (cluster.WaitForLeader(), Follower(cluster));
         ((Sum)_machines[odd.Name]).Total = 100;
 

@@ -22,7 +22,7 @@ public sealed class MemberListSpecs
     [Theory]
     [InlineData("1 2 3", "1", "", "Not in the cluster: n2, n3.", "raft add n2 host:2")]
     [InlineData("1 2 3", "1 2", "join = on", "Not in the cluster: n3.", "correct raft.members")]
-    [InlineData("1", "1 2 3", "", "Not in the setting: n2, n3.", "set raft.founders = none")]
+    [InlineData("1", "1 2 3", "founders = all", "Not in the setting: n2, n3.", "set raft.founders = none")]
     [InlineData("1 2", "1 2", "members.n2 = \"new:2\"", "another address: n2 at host:2.", "raft add n2 new:2")]
     public void A_difference_is_named_with_its_remedy(
         string listed, string stored, string more, string difference, string remedy) =>

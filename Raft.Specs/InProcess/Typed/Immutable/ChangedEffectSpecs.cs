@@ -11,6 +11,9 @@ namespace Raft.Specs.InProcess.Typed.Immutable;
 /// <summary>A release changes the effects or timers of an old command, and has no new Version for it.</summary>
 public sealed class ChangedEffectSpecs
 {
+    // With it the start of a node neither waits for a replay in the background, nor hides the replay's log lines.
+    private const string Reports = "raft.replay.on-change = report";
+
     private static readonly Buy Large = new("ana".PadRight(700));
 
     private readonly List<string> _calls = [];
@@ -21,7 +24,7 @@ public sealed class ChangedEffectSpecs
     [InlineData("")]
     public void A_replay_by_a_release_with_one_more_effect_runs_nothing_again(string before)
     {
-        using var cluster = Start(_ => new Till(before, Run));
+        using var cluster = Start(_ => new Till(before, Run), Reports);
         Send(cluster, new Buy("ana"));
         cluster.Pass(1);
 
@@ -61,7 +64,7 @@ public sealed class ChangedEffectSpecs
     [Fact]
     public void A_node_reports_unrecorded_effects_until_its_snapshot_is_complete()
     {
-        using var cluster = new RaftTestCluster(StartOld, 1);
+        using var cluster = new RaftTestCluster(StartOld, 1, hocon: Reports);
         Send(cluster, new Buy("ana"));
         var only = cluster.Nodes[0];
         only.BackgroundDelay = TimeSpan.FromSeconds(20);
@@ -69,7 +72,7 @@ public sealed class ChangedEffectSpecs
 
         cluster.WaitForLeader();
         cluster.Pass(3);
-        Assert.Equal((FeatureLevel.OldestLibrary, true), (LibraryLevelOf(cluster), IsReported()));
+        Assert.Equal((FeatureLevel.KnownLibrary, true), (LibraryLevelOf(cluster), IsReported()));
         cluster.Pass(90);
         Assert.False(IsReported());
 
@@ -98,7 +101,7 @@ public sealed class ChangedEffectSpecs
     [InlineData(2)]
     public void An_upgraded_member_reports_unrecorded_effects_without_a_gap(int last)
     {
-        using var cluster = new RaftTestCluster(StartOld);
+        using var cluster = new RaftTestCluster(StartOld, hocon: Reports);
         Send(cluster, new Buy("ana"));
         var order = cluster.Nodes.OrderBy(node => node == cluster.Nodes[last]).ToList();
         foreach (var upgraded in order)
@@ -157,7 +160,7 @@ public sealed class ChangedEffectSpecs
     [Fact]
     public void A_node_that_cannot_reproduce_large_effects_runs_none_and_raises_the_alarm_until_they_have_ended()
     {
-        using var cluster = Start(_ => new Till("c", Run), "raft.max-command-size = 1KiB");
+        using var cluster = Start(_ => new Till("c", Run), "raft { max-command-size = 1KiB, on-divergence = report }");
         _isOpen = false;
         Send(cluster, Large);
         foreach (var node in cluster.Nodes)

@@ -87,7 +87,7 @@ public sealed class StateComparisonSpecs
     [Fact]
     public void Equal_replies_do_not_clear_a_node_that_its_state_has_stopped()
     {
-        using var cluster = Start(node => node.Name == "node-2" ? "odd" : "even", "raft.on-divergence = stop");
+        using var cluster = Start(node => node.Name == "node-2" ? "odd" : "even");
         var odd = cluster.Nodes.Single(node => node.Name == "node-2");
         cluster.Send(new Note());
         cluster.Pass(15);

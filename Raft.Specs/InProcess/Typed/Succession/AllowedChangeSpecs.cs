@@ -10,18 +10,18 @@ public sealed class AllowedChangeSpecs
 {
     [Theory]
     [InlineData("")]
-    [InlineData(Stops)]
+    [InlineData(Reports)]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_release_with_all_of_them_is_rolled_out_and_back(string hocon) =>
         RollOutAndBack(() => new Before(), () => new After(), new Before.Order(2, Before.Size.Large), hocon);
 
     [Fact]
     public void An_addition_may_change_the_function_of_its_own_hash() =>
-        RollOutAndBack(() => new Hashed(), () => new HashedWithTips(), new Cafe.Sell(), Stops);
+        RollOutAndBack(() => new Hashed(), () => new HashedWithTips(), new Cafe.Sell(), "");
 
     [Fact]
     public void A_successor_may_have_another_kind_of_hash() =>
-        RollOutAndBack(() => new Hashed(), () => new Cafe.Successor(10), new Cafe.Sell(), Stops);
+        RollOutAndBack(() => new Hashed(), () => new Cafe.Successor(10), new Cafe.Sell(), "");
 
     private static void RollOutAndBack(
         Func<RaftMachine> old, Func<RaftMachine> next, IAnyRaftCommand command, string hocon)

@@ -15,9 +15,9 @@ public sealed class ChangedPastSpecs
     [Theory]
     [MemberData(nameof(Deployments))]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public void Nodes_that_are_upgraded_together_report_it_and_go_on(int nodes, bool isReplyEqual, bool isKilled)
+    public void With_the_setting_they_report_it_and_go_on(int nodes, bool isReplyEqual, bool isKilled)
     {
-        using var rollout = Sold(nodes, isReplyEqual, isKilled, "");
+        using var rollout = Sold(nodes, isReplyEqual, isKilled, Reports);
 
         rollout.Deploy(() => new Cafe(12), rollout.Nodes);
         rollout.Deploy(() => new Cafe(12), rollout.Nodes);
@@ -30,9 +30,9 @@ public sealed class ChangedPastSpecs
 
     [Theory]
     [MemberData(nameof(Deployments))]
-    public void With_the_setting_they_stop_and_a_rollback_gives_the_old_sum(int nodes, bool isReplyEqual, bool isKilled)
+    public void By_default_they_stop_and_a_rollback_gives_the_old_sum(int nodes, bool isReplyEqual, bool isKilled)
     {
-        using var rollout = Sold(nodes, isReplyEqual, isKilled, Stops);
+        using var rollout = Sold(nodes, isReplyEqual, isKilled);
 
         rollout.Deploy(() => new Cafe(12), rollout.Nodes);
         Assert.All(rollout.Nodes, node => Assert.Contains("replay-differs", node.Group().Stopped.Exception?.Message));
@@ -48,7 +48,7 @@ public sealed class ChangedPastSpecs
     [InlineData("successor")]
     public void Each_node_of_a_rolling_upgrade_reports_it(string release)
     {
-        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, "");
+        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, Reports);
 
         foreach (var node in rollout.Nodes)
         {
@@ -68,7 +68,7 @@ public sealed class ChangedPastSpecs
     public void A_node_with_nothing_to_replay_differs_from_the_older_release_and_can_go_back(
         string release, bool isReplyEqual)
     {
-        using var rollout = Sold(3, isReplyEqual, isKilled: true, $"{Stops}, raft.on-divergence = stop");
+        using var rollout = Sold(3, isReplyEqual, isKilled: true);
         var (node, limit) = (rollout.Follower, TimeSpan.FromSeconds(5));
         rollout.Cluster.Wait(node.Group().Client.TakeSnapshot(limit));
         rollout.Deploy(() => Dearer(release), node);
@@ -77,7 +77,7 @@ public sealed class ChangedPastSpecs
         rollout.Settle();
 
         Assert.Equal([ProblemCode.ReleaseDiffers], rollout.Nodes.SelectMany(ProblemsOf));
-        Assert.Equal(110, rollout.TakingsAt(node));
+        Assert.All(rollout.Nodes, one => Assert.Equal(100, rollout.TakingsAt(one)));       // from the leader
         rollout.Deploy(() => new Cafe(10), node);
         Assert.Equal(100, rollout.TakingsAt(node));
         Assert.Contains("raft reset", Assert.Single(node.Group().Problems()).Remedy);
@@ -86,12 +86,54 @@ public sealed class ChangedPastSpecs
         Assert.Empty(rollout.Nodes.SelectMany(ProblemsOf));
     }
 
+    [Fact]
+    public void While_the_new_release_leads_and_differs_the_older_nodes_give_its_answers()
+    {
+        using var rollout = Sold(3, isReplyEqual: false, isKilled: true);
+        var (node, limit) = (rollout.Follower, TimeSpan.FromSeconds(5));
+        rollout.Cluster.Wait(node.Group().Client.TakeSnapshot(limit));
+        rollout.Deploy(() => Dearer("addition"), node);
+        rollout.Cluster.Wait(node.Group().Client.TransferLeadership(new NodeId(node.Name), limit));
+
+        rollout.SellFive();
+        rollout.Settle();
+
+        Assert.All(rollout.Nodes, one => Assert.Equal(110, rollout.TakingsAt(one)));
+    }
+
+    [Fact]
+    public void A_node_that_has_no_past_to_compare_is_outvoted()
+    {
+        using var rollout = Sold(3, isReplyEqual: true, isKilled: true);
+        var node = rollout.Follower;
+        var images = node.ImagesOf("cafe");
+        images.SaveMark(images.Mark! with { Digest = null });
+
+        rollout.Deploy(() => new Cafe(12), node);
+
+        Assert.Contains(ProblemCode.Outvoted, ProblemsOf(node));
+        Assert.All(rollout.Nodes, one => Assert.Equal(50, rollout.TakingsAt(one)));
+    }
+
+    [Fact]
+    public void Without_an_agreeing_majority_the_leader_answers_all_reads()
+    {
+        var price = 10;
+        using var rollout = new Rollout(() => new Cafe(price++));
+        var charged = rollout.Send(new Cafe.Sell());
+
+        rollout.Settle();
+
+        Assert.All(rollout.Nodes, one => Assert.Equal([ProblemCode.Diverged], ProblemsOf(one).Distinct()));
+        Assert.All(rollout.Nodes, one => Assert.Equal(charged, rollout.TakingsAt(one)));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
     public void A_backup_of_any_member_is_suspect_and_leaves_the_way_back(int nodes)
     {
-        using var rollout = Sold(nodes, isReplyEqual: false, isKilled: true, "");
+        using var rollout = Sold(nodes, isReplyEqual: false, isKilled: true, $"{Reports}, raft.on-divergence = report");
         var edited = rollout.Nodes[0];
         rollout.Deploy(() => new Cafe(12), edited);
 
@@ -112,7 +154,7 @@ public sealed class ChangedPastSpecs
     [Fact]
     public void A_backup_from_before_the_first_command_causes_no_snapshot_during_the_alarm()
     {
-        using var rollout = new Rollout(() => new Cafe(10), nodes: 1);
+        using var rollout = new Rollout(() => new Cafe(10), nodes: 1, Reports);
         rollout.Settle();
         rollout.Cluster.Wait(rollout.Nodes[0].Group().Client.Backup(TimeSpan.FromSeconds(5))).Dispose();
         rollout.SellFive();
@@ -127,7 +169,7 @@ public sealed class ChangedPastSpecs
     [Fact]
     public void An_automatic_activation_waits_while_a_follower_reports_it()
     {
-        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, "");
+        using var rollout = Sold(3, isReplyEqual: false, isKilled: true, Reports);
         rollout.Deploy(() => new Cafe.Successor(10, isAutomatic: true), rollout.Nodes.Skip(1));
 
         rollout.Deploy(() => new Cafe.Successor(12, isAutomatic: true), rollout.Nodes[0]);
@@ -146,7 +188,7 @@ public sealed class ChangedPastSpecs
     };
 
     /// <summary>Nodes that will be killed have had time for a periodic mark. The others stop at once.</summary>
-    private static Rollout Sold(int nodes, bool isReplyEqual, bool isKilled, string hocon)
+    private static Rollout Sold(int nodes, bool isReplyEqual, bool isKilled, string hocon = "")
     {
         var rollout = new Rollout(() => new Cafe(10), nodes, hocon);
         rollout.SellFive(isReplyEqual);

@@ -14,8 +14,8 @@ public sealed class EditedDefaultSpecs
     [Theory]
     [InlineData(false, "")]
     [InlineData(true, "")]
-    [InlineData(false, Stops)]
-    [InlineData(true, Stops)]
+    [InlineData(false, Reports)]
+    [InlineData(true, Reports)]
     public void It_is_named_at_each_start_until_the_rollback(bool hasSnapshot, string hocon)
     {
         using var rollout = Billed(new(19), hasSnapshot, hocon);
@@ -24,7 +24,7 @@ public sealed class EditedDefaultSpecs
         {
             rollout.Deploy(EditedBoth, rollout.Nodes);
             Assert.Contains(Named, AlarmOf(rollout));
-            Assert.Equal(hocon == Stops, rollout.Nodes[0].Group().Stopped.IsCompleted);
+            Assert.Equal(hocon != Reports, rollout.Nodes[0].Group().Stopped.IsCompleted);
         }
 
         rollout.Deploy(Old, rollout.Nodes);
@@ -37,7 +37,7 @@ public sealed class EditedDefaultSpecs
     [InlineData(21, true, true)]
     public void Without_a_value_that_reads_differently_it_only_warns_once(int vat, bool isLater, bool hasSnapshot)
     {
-        using var rollout = Billed(new(vat, isLater, new(Vat: 7)), hasSnapshot, Stops);
+        using var rollout = Billed(new(vat, isLater, new(Vat: 7)), hasSnapshot);
 
         rollout.Deploy(EditedBoth, rollout.Nodes);
         rollout.Deploy(EditedBoth, rollout.Nodes);
@@ -49,7 +49,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_stored_value_counts_if_the_next_snapshot_would_omit_it_so_that_a_rollback_would_change_it()
     {
-        using var rollout = Billed(new(21), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(21), hasSnapshot: true);
 
         rollout.Deploy(EditedBoth, rollout.Nodes);
 
@@ -59,7 +59,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_member_of_the_same_name_in_another_type_hides_no_changed_value()
     {
-        using var rollout = Billed(new(19, IsLater: true, new(Vat: 21)), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(19, IsLater: true, new(Vat: 21)), hasSnapshot: true);
 
         rollout.Deploy(EditedCommand, rollout.Nodes);
 
@@ -69,7 +69,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_value_of_the_snapshot_counts_although_a_later_command_removes_it()
     {
-        using var rollout = Billed(new(19), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(19), hasSnapshot: true);
         rollout.Send(new Archive());
         rollout.Settle();
 
@@ -81,7 +81,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_pending_timer_counts_as_a_stored_value_and_a_new_generation_accepts_the_change()
     {
-        using var rollout = Billed(new(19, IsLater: true), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(19, IsLater: true), hasSnapshot: true);
 
         rollout.Deploy(EditedCommand, rollout.Nodes);
         Assert.Contains(Named, AlarmOf(rollout));
@@ -93,7 +93,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_computed_member_that_the_snapshot_lacks_is_named()
     {
-        using var rollout = Billed(new(7), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(7), hasSnapshot: true);
 
         rollout.Deploy(Computed, rollout.Nodes);
 
@@ -103,7 +103,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_refusal_names_the_new_member_that_an_old_command_may_have_set()
     {
-        using var rollout = Billed(new(7), hasSnapshot: false, Stops);
+        using var rollout = Billed(new(7), hasSnapshot: false);
 
         rollout.Deploy(Discounted, rollout.Nodes);
 
@@ -113,7 +113,7 @@ public sealed class EditedDefaultSpecs
     [Fact]
     public void A_mark_without_types_adopts_those_of_the_running_release()
     {
-        using var rollout = Billed(new(19), hasSnapshot: true, Stops);
+        using var rollout = Billed(new(19), hasSnapshot: true);
         var images = rollout.Nodes[0].ImagesOf("cafe");
         images.SaveMark(images.Mark! with { Digest = images.Mark.Digest! with { Shapes = null } });
 
@@ -130,7 +130,7 @@ public sealed class EditedDefaultSpecs
     {
         using var folder = TempFolder.Create("defaults");
         using var file = new MemoryStream();
-        using (var rollout = Billed(new(19), hasSnapshot: false, ""))
+        using (var rollout = Billed(new(19), hasSnapshot: false))
         using (var taken = rollout.Cluster.Wait(rollout.Nodes[0].Group().Client.Backup(TimeSpan.FromSeconds(5))))
             await taken.WriteTo(file);
         using var backup = Actors.Client.Backup.Open(new MemoryStream(file.ToArray()));
@@ -147,7 +147,7 @@ public sealed class EditedDefaultSpecs
     private static string AlarmOf(Rollout rollout) =>
         string.Concat(rollout.Nodes[0].Group().Problems().Select(problem => problem.Message(withDetail: true)));
 
-    private static Rollout Billed(Bill19 bill, bool hasSnapshot, string hocon)
+    private static Rollout Billed(Bill19 bill, bool hasSnapshot, string hocon = "")
     {
         var rollout = new Rollout(Old, nodes: 1, hocon);
         rollout.Send(bill);

@@ -9,7 +9,7 @@ namespace Raft.Specs.InProcess.Typed.Succession;
 /// <summary>Nodes in virtual time that get one release after another.</summary>
 internal sealed class Rollout(Func<IStateMachine> first, int nodes = 3, string hocon = "") : IDisposable
 {
-    public const string Stops = "raft.replay.on-change = stop";
+    public const string Reports = "raft.replay.on-change = report";
 
     public RaftTestCluster Cluster { get; } = new(node => node.Start("cafe", first), nodes, hocon: hocon);
 

@@ -6,8 +6,7 @@ namespace Raft.Specs.Pure.Core.Driver;
 /// <summary>A leader refuses new data only if full disks would otherwise stop a majority.</summary>
 public sealed class DiskRoomSpecs
 {
-    private readonly SimulatedCluster _cluster =
-        new(3) { Adjusts = settings => settings with { KeepsDiskReserve = true } };
+    private readonly SimulatedCluster _cluster = new(3);
 
     private readonly SimulatedNode[] _nodes;
 

@@ -60,6 +60,7 @@ public sealed class ReplayGuardSpecs
     [Fact]
     public void A_backup_leaves_the_snapshot_and_the_log_while_the_past_differs()
     {
+        _cluster.Adjusts = settings => settings with { OnDivergence = DivergenceAction.Report };
         Restart(12);
 
         var call = _cluster.Ask(_node, GetBackup.Instance);
@@ -77,6 +78,7 @@ public sealed class ReplayGuardSpecs
     [Fact]
     public void A_durable_machine_that_gives_no_whole_image_still_gives_a_backup_through_a_snapshot()
     {
+        _cluster.Adjusts = settings => settings with { OnDivergence = DivergenceAction.Report };
         Restart(12);
         _release.CaptureFailures.Enqueue(new NotSupportedException());
 
@@ -221,15 +223,6 @@ public sealed class ReplayGuardSpecs
 
         Assert.Contains("The past has changed", Assert.Throws<CheckFailed>(() => Restart(10)).Message);
     }
-
-    [Fact]
-    public void Nodes_that_replay_before_they_start_survive_the_faults_of_the_simulation() =>
-        Assert.All(Enumerable.Range(1, SpecRun.MutantSize(8, 40)), seed => Assert.Null(SimulationRun.Run(
-            SimulationPlan.Draw(seed), watch: cluster =>
-            {
-                var usual = cluster.Adjusts ?? (settings => settings);
-                cluster.Adjusts = settings => usual(settings) with { OnReplayChange = ReplayChangeAction.Stop };
-            }).Failure));
 
     private void Restart(byte price, byte reply = 0)
     {

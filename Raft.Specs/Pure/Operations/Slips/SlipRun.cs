@@ -39,7 +39,7 @@ internal sealed record SlipRun(int Seed, SlipCase Case, SlipOutcome Outcome, str
         "has the data of the node", "unfinished restore", "another history", "has lost its disk", "was removed",
         "another member has the data", "all of raft.members run and are empty", "waits until a majority",
         "waits until a cluster adds it", "no recent round trip", "at another address",
-        "raft.founders = none", "waits for raft bootstrap", "is not new", "does not respond for", "has not said what",
+        "no cluster by itself", "waits for raft bootstrap", "is not new", "does not respond for", "has not said what",
         "Correct raft.node",
         "has lost its last entries", "differs from the majority", "first transfer leadership",
         "is already getting another state", "is not a command", "is applied: it is in a snapshot",

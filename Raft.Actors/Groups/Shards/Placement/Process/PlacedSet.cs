@@ -136,7 +136,7 @@ internal sealed class PlacedSet
         var reportBytes = (any.Count * ReportBytesPerShard) + (64 << 10);
         return autopilot is null ? "it needs raft.autopilot.enabled = on"
             : node.Consensus.Founders != Founders.None
-                ? "it needs raft.founders = none, because an empty node usually stands for a shard on other hosts"
+                ? "delete raft.founders, because an empty node usually stands for a shard on other hosts"
             : any.Count > PlacementSettings.MostShards
                 ? $"it places at most {PlacementSettings.MostShards} shards, and {any.Name} has {any.Count}"
             : StoredNodes.Of(system.Settings.Config, node) is not { IsComplete: true }

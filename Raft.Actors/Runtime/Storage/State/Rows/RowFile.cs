@@ -25,6 +25,9 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     /// <inheritdoc cref="StateFile.PinnedLogBytes"/>
     public long PinnedLogBytes => file.PinnedLogBytes;
 
+    /// <inheritdoc cref="StateFile.UnusedBytes"/>
+    public long UnusedBytes => file.UnusedBytes;
+
     public static StateFolder<RowFile<THead>> FolderAt(string folder) => new(folder, THead.Layout.FilePrefix, Open);
 
     public static RowFile<THead> Open(string path) => StateFile.Open(path, Tables, file => new RowFile<THead>(file));

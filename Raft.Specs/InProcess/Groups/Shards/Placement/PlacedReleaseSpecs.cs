@@ -23,7 +23,7 @@ public sealed class PlacedReleaseSpecs
             Services = services => services.AddSingleton(price),
             OtherMachine = (akka, section) => akka.WithRaftShards<PricedCafe>("bank", 4, section, _ => ""),
         };
-        (hosts.Settings["autopilot:replicas"], hosts.Settings["replay:onChange"]) = ("1", "stop");
+        hosts.Settings["autopilot:replicas"] = "1";
         await hosts.Found(0, 1);
         var own = Enumerable.Range(0, 4).Where(shard => hosts.HostsOf(shard) is [0]).ToList();
         var (held, used) = (own[0], own[1]);
@@ -147,7 +147,7 @@ public sealed class PlacedReleaseSpecs
                 : akka.WithRaftShards<PricedCafe>("bank", 2, section, _ => ""),
         };
         if (!isPlaced)
-            (hosts.Settings["autopilot:replicas"], hosts.Settings["strictReadiness"]) = ("0", "true");
+            hosts.Settings["autopilot:replicas"] = "0";
         await hosts.Start(0, 1, 2);
         await Wait.For("the bootstrap", () => hosts.Raft("bootstrap", "--timeout", "4m"), result => result.Code == 0);
         await Wait.Until("all vote", () =>
