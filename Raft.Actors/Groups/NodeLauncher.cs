@@ -108,7 +108,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         var (neighbours, placement) = (set?.Neighbours(settings) ?? [], set?.SymptomsOf(recipe.Shard!));
         var link = new NodeLink(time)
         {
-            Factory = FactoryOf(setup.Group, settings, setup.Machine),
+            Factory = FactoryOf(setup.Group, settings with { Shard = recipe.Shard }, setup.Machine),
             Work = last?.Link.Work ?? new(),
             Shard = setup.Settings.Shard,
             Location = setup.Settings.Location,
@@ -170,6 +170,8 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private IStateMachine Announce(string group, RaftSettings settings, IStateMachine machine)
     {
         settings.Backups.CheckMachine(group, machine);
+        if (settings.Shard is not null)
+            (machine as RaftTableMachine)?.CheckForShard();
         if (machine is IObjectMachine typed)
         {
             typed.Start(problem => system.Log.Warning("The state machine of group {0}: {1}", group, problem));

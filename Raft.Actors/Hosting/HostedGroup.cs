@@ -41,6 +41,9 @@ internal sealed class HostedGroup(
     /// <summary>The group's place if it is a shard, or null.</summary>
     public Driver.ShardPlace? Shard { get; init; }
 
+    /// <summary>How requests find that shard, or null.</summary>
+    public Driver.ShardKeys? Keys { get; init; }
+
     /// <summary>For a shard whose typed machine has been created: its requests, for any client.</summary>
     public Func<RaftClient, TypedRequests>? Requests { get; private set; }
 
@@ -71,7 +74,7 @@ internal sealed class HostedGroup(
     {
         var (settings, config) = Shard is null ? Prepare(system) : OfShards.GetValue(options, _ => Prepare(system));
         var recipe = new NodeRecipe(
-            name, settings, () => Create(system), config, Shard, options.TransferTimeout,
+            name, settings with { Keys = Keys }, () => Create(system), config, Shard, options.TransferTimeout,
             Release: () => Replace(null, system), Journal: journal);
         return RaftGroups.Get(system).Start(recipe, startsAll: true);
     }

@@ -54,7 +54,7 @@ public static class RaftClientHosting
     /// <param name="name">The common name of the shards.</param>
     /// <param name="count">Their number, at least 1. The shards refuse a client with another one.</param>
     /// <param name="nodes">The addresses of some hosts: see <see cref="ShardedClient.Connect"/>.</param>
-    /// <param name="keyOf">The same function as in <c>WithRaftShards</c>. Nothing can check that.</param>
+    /// <param name="keyOf">The same function as in <c>WithRaftShards</c>. Each shard checks its requests.</param>
     /// <param name="timeout">The time limit of each request; 30 s by default.</param>
     /// <param name="json">The options of the state machine, if it has some.</param>
     public static IServiceCollection AddRaftShardsClient<TMachine>(

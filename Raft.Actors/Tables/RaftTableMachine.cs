@@ -65,7 +65,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 
     /// <summary>
     /// States the default with which a property was added, after you have edited that default. The rows of a backup
-    /// from before the property then get this value. A node warns at its start if the line is missing or wrong.
+    /// from before the property then get this value. The catalog refuses a release whose line is missing or wrong.
     /// </summary>
     /// <param name="path">Such as <c>orders.VatPercent</c> or <c>command:place.VatPercent</c>.</param>
     /// <param name="value">The first default, which is converted to the property's type.</param>
@@ -150,6 +150,9 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// <param name="meanwhile">Its value in new data until the activation, for releases that still read it.</param>
     protected void Drop<T>(int version, string path, T meanwhile) =>
         _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
+
+    /// <inheritdoc cref="TableRelease.CheckForShard"/>
+    internal void CheckForShard() => _release.CheckForShard();
 
     LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         new(FeatureLevel.Tables, IsRequired: true);

@@ -20,7 +20,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     private readonly UnappliedResults _unapplied = new();
     private readonly DeletedRuns _deleted = new();
     private readonly BlockedTimers _blocked = new();
+    private readonly Action<WrongEntry> _onWrongEntry;
     private volatile TableState _applied;
+    private volatile WrongEntry? _wrongEntry;
     private long _receiptsSeenMs;
     private string? _folder;
     private RunningTrial? _trial;
@@ -32,6 +34,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         release.Handlers.Stored = _handlers = new TableHandlers(release, schema, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
         StepsHash = schema.HashOfSteps();
+        _onWrongEntry = wrong => _wrongEntry ??= wrong;
     }
 
     public TableSchema Schema { get; }
@@ -53,6 +56,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         IsBuiltIn = true,
         ChecksSnapshots = () => true,           // an image is checked against the sum of its rows
         Rehearsal = this,
+        Configure = members => HasSafeDefaults = members.LibraryLevel >= FeatureLevel.SafeDefaults,
         PendingWork = new AppliedPendingWork(() => _handlers),
         QueryLater = QueryLater,
         KindOf = TypedBytes.NameIn,
@@ -85,9 +89,11 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public string? Mismatch => _applied.Binding.Mismatch;
 
-    public string? Warning => _applied.Binding.Warning;
+    /// <summary>Whether the applied log has the level <see cref="FeatureLevel.SafeDefaults"/>.</summary>
+    public bool HasSafeDefaults { get; set; }
 
-    public LocalTimes LocalTimes => _release.LocalTimes;
+    /// <summary>The first wrong index entry that a request has met: see <see cref="IndexRepair"/>.</summary>
+    public WrongEntry? WrongEntry { get => _wrongEntry; set => _wrongEntry = value; }
 
     public ReadOnlyMemory<byte> Declaration { get; }
 
@@ -157,6 +163,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                 {
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
+                    HasSafeDefaults = HasSafeDefaults,
+                    OnWrongEntry = _onWrongEntry,
                     WhyFull = leader.WhyFull is { } full && _machine.Grows(_handlers, command) != false ? full : null,
                 };
                 (result, bug) = new ResultDraft(_handlers, _release, tables, context, leader).Of(command, Node);
@@ -254,6 +262,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         _unapplied.Clear();
         _deleted.Clear();
         _blocked.Clear();
+        _wrongEntry = null;
         restore(Disk);
         lock (Disk.Rows.Gate)
         {
@@ -265,7 +274,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         lock (Disk.Rows.Gate)
-            return _handlers.Answer(new TableTransaction(new(Disk.Rows.View, null, _deleted), _applied), query);
+            return _handlers.Answer(
+                new(new(Disk.Rows.View, null, _deleted), _applied) { OnWrongEntry = _onWrongEntry }, query);
     }
 
     /// <inheritdoc cref="MachineAbilities.QueryLater"/>
@@ -282,12 +292,6 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <exception cref="FormatException">The key or the token is not one of that table.</exception>
     public RowsPage? Browse(RowsRequest asked) => Read(tables => TableBrowser.Page(tables, asked));
 
-    /// <summary>Names the defaults that this release is about to assume for restored data, or returns null.</summary>
-    /// <param name="firstPosition">The position at which the last restore has begun the log, or 0.</param>
-    public string? WarningForRestored(long firstPosition) => _applied.Position < firstPosition
-        ? Binding.Schema.FirstDefaults.WarningForRestored(Binding.Catalog.Root, Binding.Declared.Root)
-        : null;
-
     /// <summary>What this release would make of a whole image, beside the present shards of its set.</summary>
     /// <exception cref="InvalidDataException">It is no image of tables, or the shards disagree.</exception>
     public InspectedTables Inspect(Stream image, params IReadOnlyList<ShardCatalog> shards) =>
@@ -300,6 +304,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public bool HasChore(long clockMs, bool mayGrow = true)
     {
         if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null
+            || (HasSafeDefaults && _applied.Jobs.Any(job => job.IsAbandoned))
             || (Fit == TableFit.Fits && !ReferenceEquals(Binding.WithOwnFacts, Binding.Catalog)))
             return true;
         if (Math.Abs(clockMs - _receiptsSeenMs) < ReceiptLookMs)
@@ -339,7 +344,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                 view.Head.Position);
         }
 
-        return read(new TableTransaction(rows, state) { IsInBackground = true });
+        return read(new TableTransaction(rows, state) { IsInBackground = true, OnWrongEntry = _onWrongEntry });
     });
 
     private void Show(TableState next, EffectId? ordered, AppliedRows? changed = null)

@@ -29,7 +29,7 @@ internal static class TableReports
         {
             JobKind.Fill => UnfinishedFills.SymptomOf(job),
             _ when job.AwaitsFill => UnfinishedFills.SymptomOf(job),
-            JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it is not in use."),
+            JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it cannot be searched."),
             _ => Stuck(job, $"The {job} cannot continue."),
         });
 

@@ -79,7 +79,8 @@ internal static class JsonContracts
         var needsValue = !member.IsGetNullable && (!type.IsValueType || type.Name == "ImmutableArray`1")
             && ParameterOf(member) is not { HasDefaultValue: true, DefaultValue: null }
             && !(VersionOf(member) > 1 && TryInitialValue(contract, member, out var unset) && IsNull(unset));
-        if (note is null && !needsValue)
+        var watch = ValueFaults.WatcherOf(contract, member);
+        if (note is null && watch is null && !needsValue)
             return;
         member.Get = owner =>
         {
@@ -87,6 +88,7 @@ internal static class JsonContracts
             if (needsValue && JsonFormat.RefusesNull && IsNull(value))
                 throw new ArgumentException($"{contract.Type.Name}.{member.Name} is null, but is not nullable");
             note?.Invoke(value as Enum);
+            watch?.Invoke(value);
             return value;
         };
 

@@ -94,10 +94,14 @@ internal sealed class JsonValues : JsonConverterFactory
 
         public override void Write(Utf8JsonWriter writer, DateTime value, JsonSerializerOptions options)
         {
-            if (value.Kind == DateTimeKind.Local)
-                writer.WriteStringValue($"{DateTime.SpecifyKind(value, DateTimeKind.Unspecified):O}{Local}");
-            else
+            if (value.Kind != DateTimeKind.Local)
+            {
                 writer.WriteStringValue(value);
+                return;
+            }
+
+            ValueFaults.NoteLocal(value);
+            writer.WriteStringValue($"{DateTime.SpecifyKind(value, DateTimeKind.Unspecified):O}{Local}");
         }
     }
 

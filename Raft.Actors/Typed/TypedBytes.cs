@@ -230,6 +230,13 @@ internal sealed class TypedBytes
             : null;
     }
 
+    /// <summary>Whether Akka's serialization would write an object as JSON, which drops its private fields.</summary>
+    public bool UsesAkkasJson(object value) => _akka?.IsJson(value) == true;
+
+    /// <summary>The faults of a message, given the frame that it was written to or read from.</summary>
+    public IReadOnlyList<ValueFault> FaultsOf(object message, ReadOnlyMemory<byte> frame) =>
+        frame.Span.StartsWith(JsonStart) ? ValueFaults.In(_json!, message, message.GetType(), frame.Span) : [];
+
     /// <summary>Whether older nodes can get in Akka's format what these bytes of a command have as JSON.</summary>
     public bool HasAkkaForm(ReadOnlyMemory<byte> command) =>
         HasAkka && Open(command) is { Id: JsonId } frame && new CompactReader(frame.Bytes).Number() == LevelBase + 1;
@@ -305,8 +312,9 @@ internal sealed class TypedBytes
             var read = Read(written, declared);
             var difference = read.Value is null ? read.Problem
                 : asJson ? ValueComparer.OfMessage(value, read.Value)
-                : _akka!.IsJson(value) ? ValueComparer.OfPublicMembers(value, read.Value)
-                : null;                         // a serializer of the user may leave out what it can compute again
+                : !UsesAkkasJson(value) ? null  // a serializer of the user may leave out what it can compute again
+                : ValueComparer.OfPublicMembers(value, read.Value)
+                    ?? (purpose == Purpose.Command ? ValueComparer.OfMessage(value, read.Value) : null);
             if (difference is null)
                 return written;
             problem = $"{TypeNames.Show(value.GetType())} does not read back as it was written: {difference}";

@@ -330,6 +330,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
         if (needed >= FeatureLevels.FirstWritten && needed > level && needed <= machine.Level)
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
         var position = PositionOf(_executed = entry.Index);
+        using var rules = new EarlierRules(LibraryLevel);
         try
         {
             var context = new CommandContext(position, entry.Term, ClockMs)

@@ -33,6 +33,9 @@ public record NodeSettings
     /// <summary>The group's place if it is a shard, or null.</summary>
     internal ShardPlace? Shard { get; init; }
 
+    /// <summary>How requests find that shard, or null if only its clients know.</summary>
+    internal ShardKeys? Keys { get; init; }
+
     /// <summary>For a shard of a placed set: returns what its host knows. Otherwise null.</summary>
     internal Func<ShardLocation>? Location { get; init; }
 

@@ -215,6 +215,9 @@ public sealed class CommandFailedException(string reason) : Exception(reason)
     /// <summary>Whether the handler has asked for a time of day that no majority confirms.</summary>
     internal bool LacksTime { get; init; }
 
+    /// <summary>Whether the timers are at their limit, so that only their firing makes room.</summary>
+    internal bool LacksRoomForTimers { get; init; }
+
     /// <summary>The nodes whose release is the reason, so that the caller gets NeedsUpgrade; or null.</summary>
     internal IReadOnlyList<Protocol.NodeId>? TooOld { get; init; }
 }

@@ -49,6 +49,9 @@ internal sealed record MachineAbilities
     /// </summary>
     public Func<ReadOnlyMemory<byte>, string?> KindOf { get; init; } = query => Convert.ToHexString(query.Span[..1]);
 
+    /// <summary>The object that a client has sent in a command or a query, or null. It uses no state.</summary>
+    public Func<Protocol.IClientRequest, object?> ReadRequest { get; init; } = _ => null;
+
     /// <summary>Whether the state has a version of the rights: see <see cref="Protocol.ClientCall.Rights"/>.</summary>
     public Func<long, bool> HasRights { get; init; } = _ => true;
 
@@ -162,6 +165,9 @@ internal interface IPendingWork
     /// <summary>The same for the timers of the time of day.</summary>
     /// <param name="aheadMs">The time of day minus the cluster's time; null if no majority confirms it.</param>
     long? FirstUtcDueMs(long? aheadMs);
+
+    /// <summary>The timer that a tick would fire, or null. It stays the same object while it is pending.</summary>
+    object? FirstDue(long clockMs, long? aheadMs);
 
     /// <summary>The number of timers that are due at a time of the cluster, up to a limit.</summary>
     int CountDue(long clockMs, long? aheadMs, int most);

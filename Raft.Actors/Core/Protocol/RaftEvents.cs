@@ -109,6 +109,9 @@ internal sealed record ShardsCounted(int Count) : RaftEvent
     /// Whether the host knows that the set was founded. Without a replica, nothing else on its disk shows that.
     /// </summary>
     public bool HasExisted { get; init; }
+
+    /// <summary>The marks of the function that gives requests their keys, or null.</summary>
+    public string? KeyMarks { get; init; }
 }
 
 /// <summary>

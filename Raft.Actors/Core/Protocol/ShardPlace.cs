@@ -67,19 +67,22 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
     /// </summary>
     public bool Differs(int told) => told != 0 && told != Count;
 
-    /// <summary>Why a client with another number of shards is refused, or null.</summary>
-    public string? RefusalOf(int count) => Differs(count)
-        ? $"{Name} has {Count} shards, and the client has {count}, so it looks for keys in the wrong groups. Give the "
-            + $"ShardedClient all {Count} groups"
+    /// <summary>Why a client is refused that takes this group for another shard, or null.</summary>
+    /// <param name="number">The place of the group in the client's list, from 1.</param>
+    /// <param name="count">The length of that list, or 0 if it has none.</param>
+    public string? RefusalOf(int number, int count) =>
+        Differs(count)
+            ? $"{Name} has {Count} shards, and the client has {count}, so it looks for keys in the wrong groups. Give "
+                + $"the ShardedClient all {Count} groups"
+        : count != 0 && number != Index + 1
+            ? $"the client takes {Group} for number {number}, so it looks for keys in the wrong groups. Give the "
+                + "ShardedClient the groups in the order of their numbers"
         : null;
 
-    /// <summary>
-    /// The warning about a client that lists the shards out of order, or null. It is served, because a program that
-    /// always uses that order finds its keys.
-    /// </summary>
-    public string? WarningOf(int number, int count) => count != 0 && (number, count) != (Index + 1, Count)
-        ? $"it takes {Group} for number {number}. Clients with another order do not find its keys"
-        : null;
+    /// <summary>Why a request is refused whose key belongs to the shard with an index, or null.</summary>
+    public string? RefusalOfKeyIn(int? owner) => owner is not { } index || index == Index ? null
+        : $"the request has reached {Group}, but its key belongs to {(this with { Index = index }).Group}. Give the "
+            + "client the keyOf of WithRaftShards. For a request that any shard may get, let keyOf return \"\"";
 
     /// <summary>
     /// The number of shards that the existing data on a disk requires. The caller compares it with <see cref="Count"/>,

@@ -12,7 +12,7 @@ namespace Raft.Actors;
 
 /// <summary>
 /// Reads a node's folder once for all shards of a set. It stores their number before the first of them writes anything,
-/// and refuses another number, and a placed folder without placement. It also collects the facts for each
+/// and refuses another number, other keys, and a placed folder without placement. It also collects the facts for each
 /// <see cref="EmptyShardCheck"/>, for which only empty nodes ask.
 /// </summary>
 internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettings settings)
@@ -117,6 +117,30 @@ internal sealed class SetFolder(ActorSystem system, ShardPlace shard, RaftSettin
         if (settings.Replicas == 0)
             await new Placement.StoredPlacement(system, settings, shard.Name).RequireUnplaced().ConfigureAwait(false);
         var number = new StoredShardCount(system, settings, shard.Name);
+        await CheckCount(number).ConfigureAwait(false);
+        if (settings.Keys is { } keys)
+            await number.ChangeKeyMarks(stored => CheckKeys(keys, stored)).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the marks to store. A disk without data accepts any.</summary>
+    private async Task<string> CheckKeys(ShardKeys keys, string stored)
+    {
+        var changed = settings.IgnoresOtherData ? null : keys.ChangedSince(stored);
+        for (var index = 0; changed is not null && index < shard.Count; index++)
+        {
+            if (await DataOf(index).ConfigureAwait(false) == ReplicaData.Used)
+                throw new RaftConfigException(
+                    "keyOf", "…",
+                    $"it gives the {changed} another key than the last release has, so {shard.Name} would look for its "
+                    + "data in the wrong shards. Keep the function, or copy the data to shards with another name. If "
+                    + "no stored key moves, set raft.ignore-other-data = on for one start");
+        }
+
+        return keys.AddedTo(stored);
+    }
+
+    private async Task CheckCount(StoredShardCount number)
+    {
         var stored = await number.Read().ConfigureAwait(false);
         if (stored == shard.Count)
             return;

@@ -10,8 +10,7 @@ namespace Raft.Actors.Client;
 /// </summary>
 /// <param name="shards">
 /// A client for each group. Their number and order decide which group has a key, so they must be the same in all
-/// processes. Groups that were started as shards check this: they refuse a client with the wrong number of groups, and
-/// log a warning about one with the wrong order.
+/// processes. Groups that were started as shards check this: they refuse a client with another number or order.
 /// </param>
 public sealed class ShardedClient(IReadOnlyList<RaftClient> shards)
 {

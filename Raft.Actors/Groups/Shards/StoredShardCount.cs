@@ -28,6 +28,15 @@ internal sealed class StoredShardCount(ActorSystem system, NodeSettings settings
         await _records.Write(number + 1, new ShardsCounted(count)).ConfigureAwait(false);
     }
 
+    /// <summary>Replaces the <see cref="ShardsCounted.KeyMarks"/> beside a stored number.</summary>
+    public async Task ChangeKeyMarks(Func<string, Task<string>> change)
+    {
+        if (await _records.Last().ConfigureAwait(false) is (var number, ShardsCounted stored)
+            && await change(stored.KeyMarks ?? "").ConfigureAwait(false) is [_, ..] marks
+            && marks != stored.KeyMarks)
+            await _records.Write(number + 1, stored with { KeyMarks = marks }).ConfigureAwait(false);
+    }
+
     /// <summary>Returns the stored <see cref="ShardsCounted.HasExisted"/>.</summary>
     /// <param name="isKnown">Whether the caller knows that the set has existed. Then that is stored first.</param>
     public async Task<bool> MergeExistence(bool isKnown)

@@ -23,7 +23,10 @@ public static class RaftShardsHosting
     /// <param name="name">The common name: <c>bank</c> gives <c>bank-1</c>, <c>bank-2</c> and so on.</param>
     /// <param name="count">The number of groups, at least 1. With another one later, the host does not start.</param>
     /// <param name="settings">The section with the settings of each node.</param>
-    /// <param name="keyOf">Returns the key of a command or a query. A key must never change.</param>
+    /// <param name="keyOf">
+    /// Returns the key of a command or a query, which only its shard then serves. For a request that any shard may get,
+    /// it returns "" or throws. It is also called with made-up requests: if their keys change, the host does not start.
+    /// </param>
     /// <param name="configure">Changes the options afterwards, or null.</param>
     /// <exception cref="RaftConfigException">The section is missing, or has an unknown key.</exception>
     public static AkkaConfigurationBuilder WithRaftShards<TMachine>(
@@ -36,10 +39,12 @@ public static class RaftShardsHosting
         var options = new RaftGroupOptions();
         SettingsSection.Read(settings, options);
         configure?.Invoke(options);
+        var keys = KeyFunction.Of(keyOf, typeof(TMachine), count);
         var nodes = ShardPlace.All(name, count).Select(
             shard => new HostedGroup(shard.Group, options, RaftAkkaHosting.ServicesOf, MachineServices.Create<TMachine>)
             {
                 Shard = shard,
+                Keys = keys,
             }).ToList();
         RaftShards? shards = null;
         return HostedNodes.Add(akka, name, nodes[0], system => Start(system).ToRoute())

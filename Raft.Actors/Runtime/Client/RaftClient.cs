@@ -138,7 +138,7 @@ public sealed class RaftClient : IDisposable
 
     /// <summary>This client, for requests that a shard refuses unless it has this number of so many.</summary>
     internal RaftClient AsShard(int number, int count) =>
-        Link is { } own && own.Shard?.WarningOf(number, count) is null ? this : new(this) { Shard = (number, count) };
+        Link is { } own && own.Shard?.RefusalOf(number, count) is null ? this : new(this) { Shard = (number, count) };
 
     /// <summary>This client, for requests that must not leave a node, and that end with it.</summary>
     internal RaftClient OnlyOf(OwnNode node, MemoryPlan memory) =>

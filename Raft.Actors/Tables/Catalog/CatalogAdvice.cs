@@ -73,6 +73,9 @@ internal static class CatalogAdvice
             "is new and has no constant default, so stored data has no value for it. Give it one, such as = null in "
             + "the record's parameters, and compute nothing in its initializer. To compute it for stored rows, or to "
             + $"make it required, write {Migrate(nextVersion)}.",
+        EditedDefault(var path, var first, var own) =>
+            $"was added with the default {first}, and this release would give it {own} in a backup from before that. "
+            + $"Write FirstDefault(\"{path}\", {first}) in the constructor, with the value in C# syntax.",
         RemovedWithoutDefault(var path, var stored) =>
             $"is stored without a default, and this release lacks it. Keep it, or write {Drop(nextVersion, path)} with "
             + $"the {stored} that earlier releases shall see in new data.",

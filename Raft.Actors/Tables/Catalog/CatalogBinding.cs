@@ -81,7 +81,6 @@ internal sealed class CatalogBinding
             differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : (catalog, false);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
-        Warning = Fit == TableFit.Fits ? schema.FirstDefaults.WarningFor(catalog.Root, schema.Root) : null;
         foreach (var table in catalog.Tables)
             _byId[table.Id] = _tables[table.Name] = BoundTable.Of(catalog, table, schema.Root);
         foreach (var (kind, own) in Enum.GetValues<MessageKind>().SelectMany(_ => schema.Root.Parts, ValueTuple.Create))
@@ -115,9 +114,6 @@ internal sealed class CatalogBinding
 
     /// <summary>Why the release is incompatible, with the remedies; or null.</summary>
     public string? Mismatch { get; }
-
-    /// <summary>What a compatible release would change in an older backup, with the remedy; or null.</summary>
-    public string? Warning { get; }
 
     public BoundTable this[string table] => _tables[table];
 

@@ -52,6 +52,9 @@ internal abstract record CatalogDifference
 
     public sealed record AddedWithoutDefault(string Path, Shape Added) : At(Path);
 
+    /// <summary>An added property has another default than its first one. Both are JSON.</summary>
+    public sealed record EditedDefault(string Path, string First, string Own) : At(Path);
+
     public sealed record RemovedWithoutDefault(string Path, Shape Stored) : At(Path);
 
     /// <summary>The release lacks a name, and adds another beside it.</summary>

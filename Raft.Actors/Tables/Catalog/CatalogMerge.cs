@@ -83,6 +83,8 @@ internal sealed class CatalogMerge
     private TableCatalog Run()
     {
         var root = Merge(_catalog.Root, _schema.DeclaredRoot, "", isKey: false);
+        if (_differences.Count == 0)
+            _differences.AddRange(FirstDefaults.Edited(_catalog.Root, _schema.DeclaredRoot));
         var added =
             _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
         var conflicts = CatalogIndexes.Conflicts(_catalog, _schema, root, added, _newDrops).ToList();

@@ -32,35 +32,17 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
     /// <summary>Replaces the defaults in a root.</summary>
     public Shape AppliedTo(Shape root) => Values.IsEmpty ? root : Apply(root, "");
 
-    /// <summary>Names the values that would change if a release ran on an older backup, or returns null.</summary>
-    public string? WarningFor(Shape stored, Shape own)
+    /// <summary>The added properties that a release would give another default in a backup from before them.</summary>
+    /// <param name="stored">The root of the catalog.</param>
+    /// <param name="declared">The release's <see cref="TableSchema.DeclaredRoot"/>.</param>
+    public static IEnumerable<CatalogDifference> Edited(Shape stored, Shape declared)
     {
-        var declared = PropertiesIn(AppliedTo(own), "").ToLookup(one => one.Path, one => one.Part.Default);
-        var edited = AddedIn(stored)
-            .Where(one => declared[one.Path].LastOrDefault() is { } json
-                && !StoredJson.AreEqual(JsonElement.Parse(json), JsonElement.Parse(one.Json)))
-            .ToLookup(one => Values.ContainsKey(one.Path));
-        var sentences = edited[true].Select(one =>
-            $"This release states the first default {Values[one.Path]} for {one.Path}, but the stored one is "
-            + $"{one.Json}. Correct the line, or if it is right, restore this group again from the right backup.");
-        if (edited.Contains(false))
-            sentences = sentences.Append(
-                "This release has edited the default of an added property. Stored data keeps the first default, but a "
-                + "backup from before that property would get the new one. To prevent that, write "
-                + string.Join(" and ", edited[false].Select(one => $"FirstDefault(\"{one.Path}\", {one.Json})"))
-                + " in the constructor. These values are JSON, so write a decimal, a list or a record as in C#. If "
-                + "they come from a wrong backup, restore the right one instead.");
-        return edited.Count == 0 ? null : string.Join(' ', sentences);
+        var own = PropertiesIn(declared, "").ToLookup(one => one.Path, one => one.Part.Default);
+        return from one in AddedIn(stored)
+               let json = own[one.Path].LastOrDefault()
+               where json is not null && !StoredJson.AreEqual(JsonElement.Parse(json), JsonElement.Parse(one.Json))
+               select new CatalogDifference.EditedDefault(one.Path, one.Json, json);
     }
-
-    /// <summary>Names the unstated defaults that a restored catalog is about to get, or returns null.</summary>
-    public string? WarningForRestored(Shape stored, Shape declared) =>
-        NewIn(stored, declared).Where(one => !Values.ContainsKey(one.Path)).ToList() is [_, ..] assumed
-            ? "The restored data is older than this release, and gets the defaults "
-                + string.Join(", ", assumed.Select(one => $"{one.Path} = {one.Json}"))
-                + ". If one of these properties was added with another default, stop the nodes, state that one with "
-                + "FirstDefault in the constructor, and restore the backup again, which discards later writes."
-            : null;
 
     /// <summary>The defaults that the rows and messages of a catalog get from a later revision of it.</summary>
     public static IEnumerable<(string Path, string Json)> NewIn(Shape stored, Shape next) =>

@@ -30,8 +30,6 @@ internal sealed class TableRelease(Handlers handlers)
     /// <summary>The idempotency keys, by the names of their commands.</summary>
     public Dictionary<string, OnceKey> OnceKeys { get; } = [];
 
-    public LocalTimes LocalTimes { get; } = new();
-
     public DeclaredMigrations Migrations { get; } = new();
 
     /// <summary>The tables that this release reads and writes when its steps up to a version are complete.</summary>
@@ -112,6 +110,20 @@ internal sealed class TableRelease(Handlers handlers)
     {
         using var culture = InvariantScope.Begin();
         return Checked(type, place) with { Default = Encoding.UTF8.GetString(Format.WriteValue(value!, type)) };
+    }
+
+    /// <exception cref="InvalidOperationException">An index promises more than a shard can enforce.</exception>
+    public void CheckForShard()
+    {
+        foreach (var table in _tables)
+        {
+            foreach (var (on, mark) in MemberMarks.Of<RaftIndexAttribute>(table.RowType))
+                Require(
+                    !mark.Unique,
+                    $"The index of {on ?? string.Join(", ", mark.Properties)} in {table.Name} is Unique, but a shard "
+                    + "sees only its own rows. If equal values always reach the same shard, or may repeat in others, "
+                    + "write UniqueInShard = true. Otherwise claim each value with a command whose key it is");
+        }
     }
 
     /// <summary>The constructor has ended.</summary>
@@ -249,7 +261,8 @@ internal sealed class TableRelease(Handlers handlers)
         }
 
         static IEnumerable<string> Unique(IEnumerable<(string? On, RaftIndexAttribute Mark)> marks) =>
-            marks.Where(one => one.Mark.Unique).Select(one => one.On ?? string.Join(',', one.Mark.Properties));
+            marks.Where(one => one.Mark.RefusesDuplicates)
+                .Select(one => one.On ?? string.Join(',', one.Mark.Properties));
     }
 
     private Shape Checked(Type type, string place)

@@ -13,9 +13,18 @@ namespace Raft.Actors.Machines;
 internal readonly struct IndexEntries(TableTransaction tables, BoundTable table, Row key)
 {
     /// <summary>The row that an entry refers to.</summary>
-    public static Row RowOf(Row entry, BoundTable table, RowTransaction rows, RowChanges? asOf = null) =>
-        rows.Find(KeyOfRow(entry, table), asOf)
-        ?? throw rows.Damage($"an index of {table.Stored.Name} has an entry without a row");
+    /// <exception cref="CommandFailedException">It is missing, or has other values.</exception>
+    public static Row RowOf(Row entry, BoundTable table, TableTransaction tables, RowChanges? asOf = null)
+    {
+        var id = new CompactReader(entry.Name).Number();
+        var (index, columns) = Array.Find(table.Indexes, one => one.Index.Id == id);
+        if (tables.Rows.Find(KeyOfRow(entry, table), asOf) is { } row
+            && ValuesOf(StoredJson.Parse(table.Complete(TableRow.Of(row))), index, columns).Bytes is { } values
+            && entry.Name.Span.StartsWith(values))
+            return row;
+        tables.OnWrongEntry?.Invoke(new(index, tables.Before.Position));
+        throw tables.Fail(TableFailure.NotNow($"the index {index.Name} has a wrong entry, so it is built again"));
+    }
 
     /// <summary>The key of that row in <see cref="TableHead.Data"/>.</summary>
     public static Row KeyOfRow(Row entry, BoundTable table)
@@ -43,19 +52,40 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         {
             var build = tables.BuildOf(index);
             var (gone, added) = (ValuesOf(before, index, columns), ValuesOf(after, index, columns));
-            if (build is { IsStuck: true } || gone.Bytes.AsSpan().SequenceEqual(added.Bytes))
+            if (gone.Bytes.AsSpan().SequenceEqual(added.Bytes))
                 continue;
-            if (gone.Bytes is not null)
+            if (gone.Bytes is not null && build is not { IsAbandoned: true })
                 tables.Rows.Put(KeyOf(gone.Bytes), build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default);
-            if (Add(index, added, next ?? default, build is null ? FormerRow.Of(null) : default) is { } problem
-                && build is null or { Problems.IsEmpty: true })
+            if (added.Bytes is null)
+                continue;
+            if ((Misfit(added, next!.Value) ?? NewDuplicate(index, columns, added, next.Value)) is { } problem)
                 throw tables.Fail(Refusal(index, columns, problem));
+            if (build is not { IsAbandoned: true })
+                tables.Rows.Put(EntryOf(added.Bytes), build is null ? FormerRow.Of(null) : default);
         }
     }
 
-    /// <summary>Adds the row to an index that is being built. Returns how it violates that index, or null.</summary>
-    public string? Build(TableIndex index, Shape[] columns, TableRow row) =>
-        Add(index, ValuesOf(JsonOf(row), index, columns), row, default);
+    /// <summary>
+    /// Adds the row to an index that is being built. Returns how it violates that index, or null. A duplicate gets its
+    /// entry too, so that its values stay taken when the other row gives them up.
+    /// </summary>
+    public string? Build(TableIndex index, Shape[] columns, TableRow row)
+    {
+        var values = ValuesOf(JsonOf(row), index, columns);
+        if (values.Bytes is null)
+            return null;
+        if (Misfit(values, row) is { } misfit)
+            return misfit;
+        tables.Rows.Put(EntryOf(values.Bytes));
+        return index.IsUnique && !values.HasNull ? Duplicate(values.Bytes, row) : null;
+    }
+
+    /// <summary>Why no index can have some values, or null.</summary>
+    private static string? Misfit(Values values, TableRow row) =>
+        values.Bytes!.Length - Varint.SizeOf(new CompactReader(values.Bytes).Number()) > TableLimits.KeyBytes
+            ? $"the values of {row.KeyText} have more than {TableLimits.KeyBytes} bytes"
+        : values.HasUnnamedEnum ? $"{row.KeyText} has a number that is no member of its enum"
+        : null;
 
     /// <summary>The id of the index and the row's values, or no bytes if the row is not in the index.</summary>
     private static Values ValuesOf(JsonElement? row, TableIndex index, Shape[] columns)
@@ -96,22 +126,31 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     private Row EntryOf(byte[] values) =>
         KeyOf(values).With(new CompactWriter(2).Number(key.Name.Length - table.Stored.Prefix.Length).Written);
 
-    private string? Add(TableIndex index, Values values, TableRow row, FormerRow present)
+    /// <summary>Only an index with all rows can tell. An older one of the same properties will do.</summary>
+    private string? NewDuplicate(TableIndex index, Shape[] columns, Values values, TableRow row)
     {
-        if (values.Bytes is null)
+        if (!index.IsUnique || values.HasNull)
             return null;
-        if (values.Bytes.Length - Varint.SizeOf(index.Id) > TableLimits.KeyBytes)
-            return $"the values of {row.KeyText} have more than {TableLimits.KeyBytes} bytes";
-        if (values.HasUnnamedEnum)
-            return $"{row.KeyText} has a number that is no member of its enum";
-        var entry = EntryOf(values.Bytes);
-        var other = !index.IsUnique || values.HasNull ? null
-            : tables.Rows.WithPrefix(TableHead.Entries, values.Bytes)
-                .FirstOrDefault(one => Row.Order.Compare(one, entry) != 0);
-        if (other is not null)
-            return $"{row.KeyText} has the same values as {TableRow.Of(RowOf(other, table, tables.Rows)).KeyText}";
-        tables.Rows.Put(entry, present);
-        return null;
+        if (tables.BuildOf(index) is not { KnowsAllValues: false } build)
+            return Duplicate(values.Bytes!, row);
+        foreach (var (other, _) in table.Indexes)
+        {
+            if (other.Columns.SequenceEqual(index.Columns) && tables.BuildOf(other) is null)
+                return Duplicate(ValuesOf(JsonOf(row), other, columns).Bytes!, row);
+        }
+
+        throw tables.Fail(TableFailure.NotNow(
+            $"a new value must wait for the index {index.Name}, which "
+            + (build.IsStuck ? "could not be built: see raft status" : "is being built")));
+    }
+
+    private string? Duplicate(byte[] values, TableRow row)
+    {
+        var own = KeyOf(values);
+        return tables.Rows.WithPrefix(TableHead.Entries, values).FirstOrDefault(one => Row.Order.Compare(one, own) != 0)
+            is { } other
+            ? $"{row.KeyText} has the same values as {TableRow.Of(RowOf(other, table, tables)).KeyText}"
+            : null;
     }
 
     private readonly record struct Values(byte[]? Bytes, bool HasNull, bool HasUnnamedEnum);

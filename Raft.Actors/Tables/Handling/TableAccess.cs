@@ -14,8 +14,6 @@ internal sealed class TableAccess(
     Dictionary<string, (TableIndex Index, StoredMember[] Members)> indexes)
 {
     private readonly bool _hasEnumKey = KeyOrder.HasEnum(keyType);
-    private readonly string _keyPath = $"{shape.Name}[key]";
-    private readonly LocalTimes? _localTimes = LocalTimes.CanOccurIn(shape) ? release.LocalTimes : null;
 
     public string Name => shape.Name;
 
@@ -68,14 +66,18 @@ internal sealed class TableAccess(
             throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
             throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
-        _localTimes?.Check(json, shape.Parts[0], _keyPath);
         if (old is not null && tables.Copying?.Seen.Contains(name) == false)
             throw tables.Fail(new(
                 $"its migration gives the key {key} to a second row of {Name}. To combine the two, read that row "
                 + "first"));
         var converter = ConverterIn(tables);
-        var stored = converter?.Former ?? this;
-        stored.Store(tables, BoundIn(tables), name, json, old, converter?.Back(tables, old, row) ?? row);
+        var (stored, table) = (converter?.Former ?? this, BoundIn(tables));
+        var value = converter?.Back(tables, old, row) ?? row;
+        var written = stored.Store(tables, table, name, json, old, value);
+        if (tables.Copying is null
+            && (stored.NewFault(tables, table, old, (key, json), (value, written))
+                ?? DerivedIndexes.ProblemOf(row, () => old is null ? null : RowIn(tables, old))) is { } problem)
+            throw tables.Fail(new($"a row of {Name} cannot be set: {problem}"));
         tables.Writes(stored.Shape);
     }
 
@@ -252,17 +254,37 @@ internal sealed class TableAccess(
     {
         var (value, problem) = release.Format.Read(
             "", shapes.KnowsAll ? complete : Project(tables, complete, shapes, tables.MeetsHidden), type);
-        return value
-            ?? throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
+        if (value is null)
+            throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read a row of {Name}: {problem}"));
+        if (!tables.IsInBackground)
+            tables.Inherits(ValueFaults.In(release.Format, value, type, complete.Span));
+        return value;
     }
 
-    /// <summary>Writes a row of this form, in place of an old one or of none.</summary>
-    public void Store(
+    /// <summary>The first fault that is neither in the replaced row nor in any other that was read; or null.</summary>
+    private string? NewFault(
+        TableTransaction tables, BoundTable table, Row? replaced, (object Value, byte[] Json) key,
+        (object Value, ReadOnlyMemory<byte> Json) row)
+    {
+        var ofKey = ValueFaults.In(release.Format, key.Value, keyType, key.Json);
+        var ofRow = ValueFaults.In(release.Format, row.Value, rowType, row.Json.Span);
+        if (ofKey.Count + ofRow.Count == 0)
+            return null;
+        if (replaced is not null)
+        {
+            Read(tables, TableRow.Of(replaced).Key, table.Key, keyType);
+            Read(tables, table.Complete(TableRow.Of(replaced)), table.Row, rowType);
+        }
+
+        return ofKey.Concat(ofRow).FirstOrDefault(tables.IsNew)?.Problem;
+    }
+
+    /// <summary>Writes a row of this form, in place of an old one or of none. Returns its JSON.</summary>
+    public ReadOnlyMemory<byte> Store(
         TableTransaction tables, BoundTable table, Row name, ReadOnlyMemory<byte> key, Row? old, object row)
     {
         var format = release.Format;
         ReadOnlyMemory<byte> json = JsonOf(tables, table, old, row);
-        _localTimes?.Check(json, shape.Parts[1], Name);
         try
         {
             if (format.HasConverter(rowType) && format.Read("", json, rowType) is var (copy, problem)
@@ -280,6 +302,7 @@ internal sealed class TableAccess(
                     + "collections into a table of their own");
             tables.Replace(table, name, old, new(tables.Catalog.Revision, key, json));
             tables.Survey?.New(table, json);
+            return json;
         }
         catch (Exception broken)
         {

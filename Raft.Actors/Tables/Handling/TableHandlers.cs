@@ -105,14 +105,10 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
 
     public ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written)
     {
-        if (Bytes.DifferenceOnReading(message, written, message.GetType()) is { } difference)
-            throw new CommandFailedException(difference);
         Current?.Writes(release.ShapeOf(message.GetType()));
         if (Current is not { } tables)
             return written;
-        var stored = StoredMessage.Read(written)!.Value;
-        release.LocalTimes.Check(stored.Json, release.ShapeOf(message.GetType()), stored.Name);
-        return (stored with { Revision = tables.Catalog.Revision }).Write();
+        return (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write();
     }
 
     // The code that the node calls outside of requests sees no tables.
@@ -129,6 +125,8 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         if (receipt?.FirstReply(Bytes, handler.Reply) is { } first)
             return first;
         var command = Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type));
+        if (cause == EntryCause.Timer)
+            tables.Inherits(ValueFaults.In(release.Format, command, handler.Type, message.Json.Span));
         var shapes = tables.Binding[MessageKind.Command, message.Name];
         var foreign = shapes.KnowsAll && !WithRows.Contains(shapes.Own.Name)
             ? null
@@ -171,7 +169,10 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
     {
         try
         {
-            return new(Read(Current?.Binding ?? applied(), kind, StoredMessage.Read(message)!.Value, type), "");
+            var value = Read(Current?.Binding ?? applied(), kind, StoredMessage.Read(message)!.Value, type);
+            if (kind != MessageKind.Query)
+                Current?.Inherits(Bytes.FaultsOf(value, message));      // the subject of a failure's handler
+            return new(value, "");
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
         {

@@ -97,7 +97,7 @@ internal sealed record TableScan
     {
         var row = _columns.IsEmpty
             ? position
-            : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables.Rows, _asOf);
+            : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf);
         _tables.Charge(row);
         return new((TKey)_table.KeyIn(_tables, row), (TRow)_table.RowIn(_tables, row));
     }

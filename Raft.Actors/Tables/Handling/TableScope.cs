@@ -12,6 +12,8 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>
     public static TableTransaction? TablesOf(Handlers machine) => (Find(machine) as TableScope)?.Tables;
 
+    public override bool IsNew(ValueFault fault) => tables.IsNew(fault);
+
     /// <summary>Their rows are written only after the handler, but it must stop as soon as they do not fit.</summary>
     public override void Change(PendingWork work)
     {

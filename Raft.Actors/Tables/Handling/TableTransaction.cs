@@ -18,6 +18,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The keys that it has removed although they had no row.</summary>
     private List<Row>? _missedRemovals;
 
+    /// <summary>The faults in the stored values that it has read.</summary>
+    private HashSet<string>? _storedFaults;
+
     private long _readRows, _readBytes;
 
     public RowTransaction Rows => rows;
@@ -37,6 +40,12 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>Why a command must not add data, or null.</summary>
     public string? WhyFull { get; init; }
+
+    /// <inheritdoc cref="TableEngine.HasSafeDefaults"/>
+    public bool HasSafeDefaults { get; init; }
+
+    /// <summary>Hears of an index entry that contradicts its row, or null.</summary>
+    public Action<WrongEntry>? OnWrongEntry { get; init; }
 
     /// <summary>Whether it may read any number of rows.</summary>
     public bool IsInBackground { get; init; }
@@ -62,6 +71,15 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The handler reads or sets a row in which a record has a hidden value.</summary>
     public void MeetsHidden(Type _, string path) =>
         (Unseen ??= new(StringComparer.Ordinal)).Add(path[(path.LastIndexOf('.') + 1)..]);
+
+    /// <summary>The handler reads a stored value. It may keep that value's faults, and pass them on.</summary>
+    public void Inherits(IReadOnlyList<ValueFault> faults)
+    {
+        if (faults.Count > 0)
+            (_storedFaults ??= []).UnionWith(faults.Select(fault => fault.Identity));
+    }
+
+    public bool IsNew(ValueFault fault) => _storedFaults?.Contains(fault.Identity) != true;
 
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
     public void Writes(Shape own)
@@ -186,6 +204,10 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         Jobs = [.. jobs];
         rows.Put(MetaRows.Key(MetaKind.Jobs).With(TableJob.WriteAll(Jobs)));
     }
+
+    /// <summary>Gives an index a new id, so that its entries are erased and built again.</summary>
+    public void Rebuild(TableIndex index) =>
+        SetCatalog(Catalog.Next(Catalog.Root, Catalog.Indexes.Replace(index, index with { Id = 0 })));
 
     /// <summary>Replaces the catalog. New indexes begin their builds, and what is gone is erased.</summary>
     public void SetCatalog(TableCatalog next, bool hasBuiltIndexes = false)

@@ -1,47 +1,44 @@
 namespace Raft.Actors.Machines;
 
-/// <summary>Turns the commands that can be taken back into the lines of a file of corrections.</summary>
-/// <param name="shard">Their shard.</param>
-/// <param name="tables">Its tables at the end of the log. A correction compares rows in that form.</param>
+/// <summary>Turns a command into the line of a file of corrections that takes it back.</summary>
+/// <param name="shard">Its shard.</param>
+/// <param name="tables">The tables at the end of the log. A correction compares rows in that form.</param>
 internal sealed class UndoLines(ShardHistory shard, StoredTables tables)
 {
-    /// <summary>
-    /// A line must fit into one command with its indexes, and a command that deletes rows is much smaller than they
-    /// are. So its rows may need several lines.
-    /// </summary>
-    private const int MostBytes = 384 << 10, MostRows = 1000, RowOverhead = 64;
+    /// <summary>The default of <c>raft.max-command-size</c>, less the room for a user's name and a reason.</summary>
+    private const int MostCommandBytes = (1 << 20) - 4096;
 
-    /// <summary>Usually one line, and none if the command has left all values as they were.</summary>
-    public List<Correction> Of(UndoStep step)
+    /// <summary>
+    /// Why a line cannot be applied as one command, or null. A command that deletes rows is much smaller than they are.
+    /// Several lines would not do, because a conflict could then leave it partly undone.
+    /// </summary>
+    public static string? Obstacle(Correction? line) => line is not null
+        && (line.Rows.Count > TableLimits.ReadRows
+            || line.Rows.Sum(row => (long)(row.After?.GetRawText().Length ?? 0)) > MostCommandBytes
+            || line.Write().Length > Correction.MaxBytes
+            || new CorrectionOrder("", 1, new(CorrectionMode.Apply, "", [line])).Write().Length > MostCommandBytes)
+        ? $"its {line.Rows.Count} rows do not fit into one correction"
+        : null;
+
+    /// <summary>Returns null if the command has left all values as they were.</summary>
+    public Correction? Of(UndoStep step)
     {
-        var (parts, bytes) = (new List<List<CorrectedRow>>(), 0);
+        var rows = new List<CorrectedRow>();
         foreach (var row in step.Rows)
         {
             var (now, earlier) = (tables.JsonOf(row.Name, row.After), tables.JsonOf(row.Name, row.Before));
-            if (now is { } one && earlier is { } other && one.Span.SequenceEqual(other.Span))
-                continue;
-            var size = RowOverhead + row.Key.Length + (now?.Length ?? 0) + (earlier?.Length ?? 0);
-            if (parts.Count == 0 || parts[^1].Count == MostRows || bytes + size > MostBytes)
-            {
-                parts.Add([]);
-                bytes = 0;
-            }
-
-            bytes += size;
-            parts[^1].Add(new(tables.Of(row.Name)!.Stored.Name, StoredJson.Parse(row.Key), Parse(now), Parse(earlier)));
+            if (now is not { } one || earlier is not { } other || !one.Span.SequenceEqual(other.Span))
+                rows.Add(new(tables.Of(row.Name)!.Stored.Name, StoredJson.Parse(row.Key), Parse(now), Parse(earlier)));
         }
 
-        return
-        [
-            .. parts.Select((rows, at) => new Correction(rows)
-            {
-                Shard = shard.Shard + 1,
-                History = Correction.HistoryOf(shard.Record),
-                Receipt = at == parts.Count - 1 ? step.Receipt : default,
-                Version = tables.Catalog.CompleteVersion,
-                Note = $"takes back {step}{(parts.Count > 1 ? $", part {at + 1} of {parts.Count}" : "")}",
-            }),
-        ];
+        return rows.Count == 0 ? null : new(rows)
+        {
+            Shard = shard.Shard + 1,
+            History = Correction.HistoryOf(shard.Record),
+            Receipt = step.Receipt,
+            Version = tables.Catalog.CompleteVersion,
+            Note = $"takes back {step}",
+        };
     }
 
     private static System.Text.Json.JsonElement? Parse(ReadOnlyMemory<byte>? json) =>

@@ -16,6 +16,9 @@ internal sealed record UndoStep(
     /// <summary>Why it cannot be taken back, or null.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>The correction that takes it back; null if it stays, or has changed no value.</summary>
+    public Correction? Line { get; init; }
+
     /// <inheritdoc cref="LoggedCommand.MissedRemovals"/>
     public ImmutableArray<ReadOnlyMemory<byte>> Missed { get; init; } = [];
 
@@ -50,7 +53,7 @@ internal sealed record UndoStep(
 /// Decides which of the chosen commands of one shard can be taken back. It goes through them backwards, and takes each
 /// back as a whole, unless a later write that stays has touched one of its rows. Comparing values would not do: a later
 /// command may have stored the same value on purpose. A command stays too if a later version has changed one of its
-/// tables, or if a unique index would refuse its former rows.
+/// tables, if it is too large for one correction, or if a unique index would refuse its former rows.
 /// </summary>
 /// <param name="scratch">A folder for what does not fit into memory, or null.</param>
 internal sealed class UndoPlan(string? scratch) : IDisposable
@@ -89,19 +92,22 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
 
     /// <summary>The chosen commands, the latest first. Enumerate them once, after the end of the log.</summary>
     /// <param name="end">The tables at that end.</param>
-    public IEnumerable<UndoStep> Steps(RolledTables end)
+    /// <param name="shard">Their shard.</param>
+    public IEnumerable<UndoStep> Steps(RolledTables end, ShardHistory shard)
     {
-        var uniques = new UndoneUniques(end, _notes);
+        var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
         for (var number = Count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
             var obstacle = step.Rows.Select(row => LaterVersion(row, step.Position))
                 .Concat(step.Rows.Select(row => LaterWrite(row, step.Position, end.Tables)))
-                .OfType<string>().FirstOrDefault() ?? uniques.TakeBack(step);
+                .OfType<string>().FirstOrDefault();
+            var line = obstacle is null ? lines.Of(step) : null;
+            obstacle ??= UndoLines.Obstacle(line) ?? uniques.TakeBack(step);
             if (obstacle is not null)
                 Keep(step, step.Rows, step.Missed);
             _notes.Spill();
-            yield return step with { Obstacle = obstacle };
+            yield return step with { Obstacle = obstacle, Line = obstacle is null ? line : null };
         }
     }
 

@@ -30,6 +30,9 @@ internal sealed class RowAudit(
     private long _orderedAt;
     private TimeSpan _beginAt = TimeSpan.MinValue, _askAt = TimeSpan.MinValue;
 
+    /// <summary>The position of the last order after which this node has found its rows sound.</summary>
+    public long PassedAt { get; private set; }
+
     public static bool IsOrderedBy(TableResult result) => result.Cause.Command.Span.SequenceEqual(Order.Span);
 
     public void TurnEnded()
@@ -77,7 +80,7 @@ internal sealed class RowAudit(
     private void Begin(RowStore<TableHead> store)
     {
         (_isDue, _beginAt) = (false, TimeSpan.MaxValue);
-        var stopped = node.Applier.Disk.Stopped;
+        var (stopped, orderedAt) = (node.Applier.Disk.Stopped, _orderedAt);
         thread.Background(
             () =>
             {
@@ -87,7 +90,7 @@ internal sealed class RowAudit(
             },
             failure =>
             {
-                _beginAt = node.Now + Pause;
+                (_beginAt, PassedAt) = (node.Now + Pause, failure is null ? orderedAt : PassedAt);
                 if (failure is null || store != tables.Disk.Rows || !node.HasState)
                     return null;
                 _isDue = true;

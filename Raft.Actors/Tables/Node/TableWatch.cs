@@ -27,7 +27,7 @@ internal sealed class TableWatch(
     private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
     private (TimeSpan At, long Index) _choreBegan;
     private string? _warned;
-    private bool _hasCheckedRestore, _hasWarnedOfFacts;
+    private bool _hasWarnedOfFacts;
 
     /// <summary>
     /// What each message tells the peers: the <see cref="TableEngine.StepsHash"/> once this node has applied the
@@ -56,6 +56,8 @@ internal sealed class TableWatch(
     public Shortage Shortage => _room.Shortage;
 
     private TrialWatch Trials => field ??= new(node, thread, tables, _room);
+
+    private IndexRepair Indexes => field ??= new(node, thread, tables, _audit, submit);
 
     private Replica Replica => node.Role.Replica;
 
@@ -101,21 +103,16 @@ internal sealed class TableWatch(
     {
         Report = HasCatalog && tables.Fit != TableFit.Incompatible ? tables.StepsHash : 0;
         _audit.TurnEnded();
+        Indexes.TurnEnded();
         _room.Measure();
-        if (!_hasCheckedRestore && node.HasState && tables.Fit == TableFit.Undeclared)
-            WarnIfRestored();
         if (Handover.TurnEnded() is { } transfer)
             return transfer;
         if (!HasCatalog)
             return null;
         if (tables.Mismatch is { } why)
             return HandOver(why);
-        if (tables.Warning is { } warning && _warned != warning)
-            observer.Warns(_warned = warning, null);
         if (!_hasWarnedOfFacts && (_hasWarnedOfFacts = tables.Binding.HasTooManyFacts))
             observer.Warns(CatalogFacts.TooMany, null);
-        while (tables.LocalTimes.Warnings.TryDequeue(out var localTime))
-            observer.Warns(localTime, null);
         if (tables.Fit == TableFit.Undeclared)
             Declare();
         else if (node.ActingLeader is { } leader && node.Now >= _choreAt
@@ -158,15 +155,6 @@ internal sealed class TableWatch(
             : new(
                 $"{string.Join(", ", others)} has not shown that it runs a release with the leader's steps and "
                 + "indexes: finish the rollout first, and let new members catch up", others);
-
-    /// <summary>A restored node that has yet to begin its history has no entries to replay.</summary>
-    private void WarnIfRestored()
-    {
-        _hasCheckedRestore = HasCatalog || node.Ledger is { History: null, Bootstrap.StartIndex: > 0 };
-        var start = node.Ledger.Configuration.Base;
-        if (_hasCheckedRestore && tables.WarningForRestored(Math.Max(start.Position, start.Jump)) is { } warning)
-            observer.Warns(warning, null);
-    }
 
     private void Declare()
     {

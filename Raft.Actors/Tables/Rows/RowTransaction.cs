@@ -40,9 +40,6 @@ internal sealed class RowTransaction(
             ExceptionDispatchInfo.Throw(_diskFailure);
     }
 
-    /// <summary>The error for rows that contradict each other.</summary>
-    public Exception Damage(string problem) => _diskFailure = applied.DamageOf(problem);
-
     /// <param name="key">The key.</param>
     /// <param name="asOf">An earlier copy of <see cref="Changes"/>, or null.</param>
     public Row? Find(Row key, RowChanges? asOf = null)

@@ -3,8 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Reports a timer that leaders keep postponing, usually because their release cannot read its command. It watches one
-/// at a time: the others are postponed again within seconds.
+/// Reports a timer that leaders keep postponing, usually because their release cannot read its command. All later
+/// timers wait behind it.
 /// </summary>
 internal sealed class BlockedTimers
 {

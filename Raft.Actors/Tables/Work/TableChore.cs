@@ -16,7 +16,9 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
     public void Run(bool mayGrow)
     {
-        if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
+        if (tables.HasSafeDefaults && tables.Jobs.FirstOrDefault(one => one.IsAbandoned) is { } abandoned)
+            tables.Rebuild(tables.Catalog.Indexes.First(index => index.Id == abandoned.Id));
+        else if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
         {
             var next = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
             tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
@@ -43,6 +45,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     private TableJob? Step(TableJob job)
     {
         var (stored, prefix, handle) = PlanOf(job);
+        if (job is { Kind: JobKind.Build, Problems.IsEmpty: true } && tables.HasSafeDefaults)
+            job = job with { KeepsDuplicates = true };
         if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
                 .FirstOrDefault() is { } last)
             job = job with { End = last.Name };
@@ -54,7 +58,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
             var savepoint = tables.Rows.Changes.Copy();
             try
             {
-                if (handle(row) is { } violation)
+                if (handle(row) is { } violation && job.Problems.Length < MaxProblems)
                     job = job with { Problems = job.Problems.Add(violation) };
                 tables.ThrowIfFailed();
                 tables.CheckSize(jobBytes + row.Name.Length + (2 * TableResult.RowOverhead));
@@ -72,8 +76,6 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
             job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };
             (done, read) = (done + 1, read + row.Value.Length);
-            if (job.Problems.Length >= MaxProblems)
-                break;
         }
 
         return job.Problems.IsEmpty ? null : job with { RetryMs = TableJob.Never };

@@ -30,6 +30,9 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     /// <summary>The <see cref="RetryMs"/> of a job that waits for an operator.</summary>
     public const long Never = long.MaxValue;
 
+    // A fill has the number of its pass in the same byte.
+    private const byte DuplicatesMark = byte.MaxValue;
+
     /// <summary>The name of the last row that is done.</summary>
     public ReadOnlyMemory<byte> Cursor { get; init; }
 
@@ -45,6 +48,18 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public long RetryMs { get; init; }
 
     public bool IsStuck => RetryMs != 0;
+
+    /// <summary>
+    /// Whether a build keeps duplicates in its index, which stays up to date after a failure. A leader below
+    /// <see cref="Protocol.FeatureLevel.SafeDefaults"/> does neither.
+    /// </summary>
+    public bool KeepsDuplicates { get; init; }
+
+    /// <summary>Whether it is a failed build whose entries are outdated, so that it has to begin again.</summary>
+    public bool IsAbandoned => Kind == JobKind.Build && IsStuck && !KeepsDuplicates;
+
+    /// <summary>Whether it is a failed build whose index nevertheless knows each value that is taken.</summary>
+    public bool KnowsAllValues => IsStuck && KeepsDuplicates && !End.IsEmpty;
 
     /// <summary>Whether it is a migration that <see cref="UnfinishedFills"/> holds back.</summary>
     public bool AwaitsFill => Kind == JobKind.Copy && RetryMs == Never;
@@ -79,8 +94,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
                 RowsDone = from.Number(),
                 Problems = from.Texts(),
                 RetryMs = from.Number(),
+                KeepsDuplicates = from.Byte() == DuplicatesMark,
             };
-            _ = from.Byte();                    // the pass of a fill
             return job.Kind == JobKind.Copy && from.Flag() ? job with { Place = CopyPlace.Read(ref from) } : job;
         });
     }
@@ -89,7 +104,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         .List(jobs, (to, job) =>
         {
             to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version).Blob(job.Cursor.Span)
-                .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs).Byte(0);
+                .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)
+                .Byte(job.KeepsDuplicates ? DuplicatesMark : default);
             if (job.Kind == JobKind.Copy)
                 to.Flag(job.Place is not null);
             job.Place?.WriteTo(to);

@@ -12,7 +12,7 @@ internal enum TableRequestKind : byte
     /// <summary>Drops the index whose name follows.</summary>
     DropIndex = 2,
 
-    /// <summary>Builds the failed index whose name follows again.</summary>
+    /// <summary>Builds the index whose name follows again.</summary>
     RebuildIndex = 3,
 
     /// <summary>A chore that only erases.</summary>

@@ -87,9 +87,9 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
 
     private string RebuildIndex(TableIndex index)
     {
-        if (tables.BuildOf(index) is not { IsStuck: true })
-            throw new CommandFailedException($"the build of {index.Name} has not failed");
-        tables.SetCatalog(Catalog.Next(Catalog.Root, Catalog.Indexes.Replace(index, index with { Id = 0 })));
+        if (tables.BuildOf(index) is { IsStuck: false })
+            throw new CommandFailedException($"the index {index.Name} is being built already");
+        tables.Rebuild(index);
         return $"the index {index.Name} is built again";
     }
 

@@ -28,6 +28,8 @@ internal sealed class AppliedPendingWork(Func<HandlerHost> active) : IPendingWor
 
     public long? FirstUtcDueMs(long? aheadMs) => Now.UtcTimers.Min?.DueMs - aheadMs;
 
+    public object? FirstDue(long clockMs, long? aheadMs) => Now.FirstDue(clockMs, clockMs + aheadMs);
+
     public int CountDue(long clockMs, long? aheadMs, int most) => Now.Timers.TakeWhile(one => one.DueMs <= clockMs)
         .Concat(Now.UtcTimers.TakeWhile(one => one.DueMs - aheadMs <= clockMs)).Take(most).Count();
 }

@@ -64,7 +64,11 @@ internal readonly struct EntryDraft<TStep>(
     {
         var step = runner.Next(before, context, entry, isInLog: false, out var thrown, leader);
         if (entry.Cause != EntryCause.Client && IsTemporary(thrown))
-            return Postpone(entry, step.Failure!) with { Thrown = thrown };
+        {
+            var yields = thrown!.GetBaseException() is CommandFailedException { LacksRoomForTimers: true };
+            return Postpone(entry, step.Failure!, yields) with { Thrown = thrown };
+        }
+
         if (step.Failure is { } reason)
         {
             entry = entry with { Command = TypedBytes.Failure(reason) };
@@ -78,11 +82,15 @@ internal readonly struct EntryDraft<TStep>(
     }
 
     /// <summary>Keeps the timer or the effect of an entry, because no caller would send its command again.</summary>
-    public Drafted<TStep> Postpone(MachineEntry entry, string reason) => WithoutCommand(new MachineEntry(
+    /// <param name="entry">The entry.</param>
+    /// <param name="reason">Why its command must wait.</param>
+    /// <param name="yields">Whether later timers may fire first, because this one would wait for them for ever.</param>
+    public Drafted<TStep> Postpone(MachineEntry entry, string reason, bool yields = false) => WithoutCommand(new(
         entry.Cause == EntryCause.Timer ? EntryCause.Postponed : EntryCause.Client,
         TypedBytes.Failure(NotNow + reason), entry.Timer)
     {
         Stamp = entry.Stamp,
+        KeepsOrder = entry.Cause == EntryCause.Timer && !yields,
     });
 
     /// <summary>Puts the command of the failure's handler into the entry, or else the failure itself.</summary>

@@ -49,9 +49,10 @@ internal static class EntryRules
             EntryCause.Client or EntryCause.Deferred => (before.PendingWork, entry.Command),
             EntryCause.Timer when before.PendingWork.TimerOf(entry.Timer) is { } timer =>
                 (before.PendingWork.WithoutTimer(timer.Name), entry.Command.IsEmpty ? timer.Command : entry.Command),
-            EntryCause.Postponed when before.PendingWork.TimerOf(entry.Timer) is { } timer =>
+            EntryCause.Postponed when !entry.KeepsOrder && before.PendingWork.TimerOf(entry.Timer) is { } timer =>
                 (before.PendingWork.With(
                     timer with { DueMs = context.ClockMs + PostponeMs, IsUtc = false }), entry.Command),
+            EntryCause.Postponed when entry.KeepsOrder => (before.PendingWork, entry.Command),
             EntryCause.Timer => throw new InvalidDataException(
                 $"the timer '{entry.Timer}' has fired, but this node has not started it. "
                 + IStateMachine.WhyNotRepeatable),

@@ -28,7 +28,14 @@ internal class HandlerScope : CommandInputs, IDisposable
     /// <summary>Whether this thread runs the handler of a query.</summary>
     public static bool IsInQuery => Current is HandlerScope { IsQuery: true };
 
+    /// <summary>The scope of the command that this thread runs, if its outcome is still open; or null.</summary>
+    public static HandlerScope? Undecided =>
+        Current is HandlerScope { _context: not null, IsReplay: false } scope ? scope : null;
+
     public bool IsQuery { get; init; }
+
+    /// <summary>Whether the command is in the log, so that no check of the library may refuse it.</summary>
+    public bool IsReplay { get; init; }
 
     public PendingWork PendingWork { get; private set; }
 
@@ -40,7 +47,7 @@ internal class HandlerScope : CommandInputs, IDisposable
     /// <summary>Completes the stamp if the entry is not in the log yet; otherwise null.</summary>
     public ILeaderInputs? Leader { get; init; }
 
-    /// <summary>Why the handler did not get a time or a GUID. It must not succeed by catching this.</summary>
+    /// <summary>Why the command must fail, such as a missing time of day, whatever its handler catches.</summary>
     public Exception? Missing { get; private set; }
 
     /// <summary>The scope of a machine's handler that runs on this thread, or null.</summary>
@@ -65,6 +72,12 @@ internal class HandlerScope : CommandInputs, IDisposable
 
     /// <summary>The handler has started or ended one timer or effect.</summary>
     public virtual void Change(PendingWork work) => PendingWork = work;
+
+    /// <summary>Fails the command when its handler ends. The handler goes on, as it would in a replay.</summary>
+    public void Refuse(string reason) => Missing ??= new CommandFailedException(reason);
+
+    /// <summary>A state in memory gets its values from commands, whose faults are refused on arrival.</summary>
+    public virtual bool IsNew(ValueFault fault) => false;
 
     public EffectId NextEffect() => new(Context.Index, ++_effects);
 

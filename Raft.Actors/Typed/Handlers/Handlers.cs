@@ -109,6 +109,16 @@ internal sealed class Handlers
             });
     }
 
+    /// <inheritdoc cref="MachineAbilities.ReadRequest"/>
+    public object? ReadRequest(Protocol.IClientRequest request) => request switch
+    {
+        Protocol.ClientCommand { Command: var command } when command.Span.StartsWith(TypedBytes.JsonStart) =>
+            ReadCommand(command).Read.Value,
+        Protocol.ClientRead { Query: var query } when query.Span.StartsWith(TypedBytes.JsonStart)
+            && OfQuery(query) is { } handler => Read(MessageKind.Query, query, handler.Type).Value,
+        _ => null,
+    };
+
     public Decoded Read(MessageKind kind, ReadOnlyMemory<byte> message, Type type) =>
         Stored?.Read(kind, message, type) ?? Bytes.ReadStored(message, type);
 
@@ -135,13 +145,19 @@ internal sealed class Handlers
             && !type.IsValueType && !Array.Exists(
                 ["ReadOnly", "Enumerable", "Comparer"], word => type.Name.Contains(word, StringComparison.Ordinal)));
 
-    private ReadOnlyMemory<byte> Write(object message, Type? handled) => handled == message.GetType()
-        ? Keep(message, Bytes.WriteJson(message, handled, Purpose.Command))
-        : throw new InvalidOperationException(
-            $"{message.GetType().Name} has no handler. Register one in the constructor of the state machine");
-
-    private ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written) =>
-        Stored?.Keep(message, written) ?? written;
+    private ReadOnlyMemory<byte> Write(object message, Type? handled)
+    {
+        if (handled != message.GetType())
+            throw new InvalidOperationException(
+                $"{message.GetType().Name} has no handler. Register one in the constructor of the state machine");
+        var (written, scope) = (Bytes.WriteJson(message, handled, Purpose.Command), HandlerScope.Find(this));
+        var problem = scope is { IsReplay: true } ? null
+            : Bytes.DifferenceOnReading(message, written, handled)
+                ?? Bytes.FaultsOf(message, written).FirstOrDefault(fault => scope?.IsNew(fault) != false)?.Problem;
+        if (problem is not null)
+            (HandlerScope.Undecided ?? throw new CommandFailedException(problem)).Refuse(problem);
+        return Stored?.Keep(message, written) ?? written;
+    }
 
     private int Add<T>(Dictionary<string, T> all, Type type, Type reply, T handler)
     {

@@ -68,6 +68,16 @@ internal readonly record struct MachineEntry(
     /// </summary>
     public string? Operator => Cause is EntryCause.Tick or EntryCause.Effect && Timer.Length > 0 ? Timer : null;
 
+    /// <summary>
+    /// For <see cref="EntryCause.Postponed"/>: whether the timer stays due, so that later ones wait. A node of version
+    /// 0.8.0 moves it all the same, which changes no result: only a leader compares times.
+    /// </summary>
+    public bool KeepsOrder
+    {
+        get => Cause == EntryCause.Postponed && Effect.Number == 1;
+        init => Effect = new(0, value ? 1 : 0);
+    }
+
     public static MachineEntry Read(ReadOnlyMemory<byte> payload)
     {
         if (payload.Span is not [Recorded, ..])

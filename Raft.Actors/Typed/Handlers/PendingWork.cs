@@ -243,10 +243,12 @@ internal sealed record PendingWork
     // It throws for half of a surrogate pair, which would come back as another name.
     private static int SizeOf(PendingTimer timer) => StrictText.GetByteCount(timer.Name) + timer.Command.Length;
 
-    private static CommandFailedException Full(string reason) => new(reason) { IsTemporary = true };
+    private static CommandFailedException Full(string reason, bool isOfTimers) =>
+        new(reason) { IsTemporary = true, LacksRoomForTimers = isOfTimers };
 
     private long BytesWith(int more, int count, int most, string what) =>
-        count >= most ? throw Full($"{most} {what} are waiting already")
-        : Bytes + more > MaxBytes ? throw Full($"the timers and effects would have more than {MaxBytes >> 20} MiB")
+        count >= most ? throw Full($"{most} {what} are waiting already", isOfTimers: most == MaxTimers)
+        : Bytes + more > MaxBytes
+            ? throw Full($"the timers and effects would have more than {MaxBytes >> 20} MiB", Effects.IsEmpty)
         : Bytes + more;
 }

@@ -31,7 +31,11 @@ public abstract class RaftMachine : IObjectMachine
     /// </summary>
     protected virtual long? EstimatedBytes => null;
 
-    MachineAbilities IStateMachine.Abilities => Runner.Abilities;
+    MachineAbilities IStateMachine.Abilities => Runner.Abilities with
+    {
+        ReadRequest = request => Runner.All.Select(host => host.Handlers.ReadRequest(request))
+            .LastOrDefault(known => known is not null),
+    };
 
     TypedBytes IObjectMachine.Bytes => Handlers.Bytes;
 

@@ -113,8 +113,12 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
         MachineStep before, PendingWork work, CommandContext context, MachineEntry entry, bool isInLog,
         ILeaderInputs? leader)
     {
-        using var scope =
-            new StateScope(Handlers, before.State, work, context) { Stamp = entry.Stamp, Leader = leader };
+        using var scope = new StateScope(Handlers, before.State, work, context)
+        {
+            Stamp = entry.Stamp,
+            Leader = leader,
+            IsReplay = isInLog,
+        };
         var allocatedBefore = Budget.Allocated();
         var command = entry.Command;
         var (handler, read) = Handlers.ReadCommand(command);
@@ -122,6 +126,9 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
             return !isInLog ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
                 : read.IsUnknown ? throw read.UnreadableCommand()
                 : new MachineStep(before.State, work) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
+        // A client of an earlier version does not check this.
+        if (!isInLog && entry.Cause == EntryCause.Client && Handlers.Bytes.FaultsOf(known, command) is [var fault, ..])
+            throw new CommandFailedException(fault.Problem);
         var reply = handler!.Run(known);
         if (scope.Missing is { } caught)
             throw caught;

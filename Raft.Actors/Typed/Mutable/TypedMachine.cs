@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using Akka.Actor;
 
@@ -84,6 +85,12 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         Hashed = this as IHashedState,
         ChecksSnapshots = () => CreateEmpty() is not null,
         KindOf = TypedBytes.NameIn,
+        ReadRequest = request => request switch
+        {
+            Protocol.ClientCommand sent => _bytes.Read(sent.Command, typeof(TCommand)).Value,
+            Protocol.ClientRead asked => _bytes.Read(asked.Query, typeof(TQuery)).Value,
+            _ => null,
+        },
         Copies = 4,                             // the state, its capture, the second machine and the capture of that
     };
 
@@ -140,7 +147,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// deletes the log only if it then captures an equal state. It must share no state and no observers with this
     /// instance. Any thread may call this method.
     /// <para>
-    /// Override it unless the default can create one safely. That is the case if the machine uses only
+    /// A node starts only with an override, unless the default is safe. That is the case if the machine uses only
     /// System.Text.Json, is not disposable, has no static state, and has a single constructor whose parameters, if any,
     /// are numbers, booleans or enums that it keeps in fields.
     /// </para>
@@ -157,6 +164,13 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     void IObjectMachine.Start(Action<string> warn)
     {
+        const BindingFlags any = BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public;
+        if (!GetType().GetMethods(any).Any(one => one.Name == nameof(CreateEmpty)
+                && one.DeclaringType != typeof(TypedMachine<TCommand, TQuery, TAnswer, TState>))
+            && !HasSecondMachine())
+            throw new InvalidOperationException(
+                $"{GetType().Name} must override CreateEmpty, so that each snapshot is checked before it replaces the "
+                + "log. Return a new instance that shares no state, services or observers with this one");
         _warn = warn;
         foreach (var doubt in _bytes.Format?.RisksOf(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
             warn(doubt);
@@ -230,6 +244,18 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
 
+    private bool HasSecondMachine()
+    {
+        try
+        {
+            return CreateEmpty() is not null;
+        }
+        catch (Exception broken) when (broken is not OutOfMemoryException)
+        {
+            return true;                        // the first snapshot reports it
+        }
+    }
+
     /// <summary>Reads a command once for its level and for its execution.</summary>
     private Decoded Read(ReadOnlyMemory<byte> command)
     {
@@ -243,8 +269,10 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     {
         try
         {
+            // A serializer of the user may leave out what it can compute again.
+            var isExact = asJson || _bytes.UsesAkkasJson(state);
             if (CreateEmpty() is not { } second)
-                return null;
+                return !asJson && isExact ? ValueComparer.OfAllFields(state, copy()) : null;
             if (ReferenceEquals(second, this))
                 return "CreateEmpty returns the running state machine. Return a new one, or null";
             var comparers = RestoreCheck.ComparersOf(second);
@@ -260,7 +288,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
             }
 
             var difference =
-                asJson ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
+                isExact ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
             return difference is null
                 ? null
                 : $"after Restore, a second state machine captures another state: {difference}";

@@ -53,7 +53,7 @@ internal static class DerivedDefaults
     }
 
     /// <summary>Some values of a type, of which the first is not its zero; none for a collection.</summary>
-    private static IEnumerable<object> ValuesOf(Type type, int depth)
+    public static IEnumerable<object> ValuesOf(Type type, int depth)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsEnum)

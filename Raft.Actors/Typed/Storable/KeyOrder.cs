@@ -11,12 +11,19 @@ internal static class KeyOrder
     /// <summary>The types that can be keys, for messages.</summary>
     public const string Rule = "Use a string, number, enum, GUID or date, or a tuple or a sealed record of these";
 
+    private const int Unordered = int.MinValue;
+
     /// <exception cref="NotSupportedException">The type cannot be a key.</exception>
     public static IComparer<T> Of<T>() => Known<T>.Order
         ?? throw new NotSupportedException($"{TypeNames.Show(typeof(T))} cannot be a key. {Rule}");
 
     /// <summary>Whether a type can be a key.</summary>
     public static bool Exists(Type type) => Exists(type, []);
+
+    /// <summary>
+    /// Whether a key sorts below a bound only because of a null or NaN. As in SQL, those are below no value.
+    /// </summary>
+    public static bool IsUnordered<T>(T key, T bound) => WithGaps<T>.Compare(key, bound) == Unordered;
 
     /// <summary>Whether a key is an enum or contains one, and is therefore sorted by a name.</summary>
     public static bool HasEnum(Type type)
@@ -41,15 +48,27 @@ internal static class KeyOrder
             return (IComparer<T>)Activator.CreateInstance(typeof(ByStoredName<>).MakeGenericType(type))!;
         if (StorableTypes.IsAtom(type))
             return type == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default;
-        // Compiled code reads the fields, because reflection would box each of them in each comparison.
-        var (one, other) = (Expression.Parameter(type), Expression.Parameter(type));
-        return Comparer<T>.Create(Expression.Lambda<Comparison<T>>(Compare(one, other), one, other).Compile());
+        return Comparer<T>.Create(Compile<T>(hasGaps: false));
+    }
+
+    // Compiled code reads the fields, because reflection would box each of them in each comparison.
+    private static Comparison<T> Compile<T>(bool hasGaps)
+    {
+        var (one, other) = (Expression.Parameter(typeof(T)), Expression.Parameter(typeof(T)));
+        return Expression.Lambda<Comparison<T>>(Compare(one, other, hasGaps), one, other).Compile();
     }
 
     /// <summary>Compares two values: null comes first, and records by their fields in turn.</summary>
-    private static Expression Compare(Expression one, Expression other)
+    /// <param name="one">A value.</param>
+    /// <param name="other">The other one.</param>
+    /// <param name="hasGaps">Whether a null or NaN that puts the first one below gives <see cref="Unordered"/>.</param>
+    private static Expression Compare(Expression one, Expression other, bool hasGaps = false)
     {
         var type = one.Type;
+        if (hasGaps && type == typeof(string))
+            return NullFirst(IsNotNull, Compare(one, other));
+        if (hasGaps && (type == typeof(double) || type == typeof(float)))
+            return NullFirst(value => Expression.Equal(value, value), Compare(one, other));     // false for NaN
         if (StorableTypes.IsAtom(type))
             return Expression.Call(
                 Expression.Field(null, typeof(Known<>).MakeGenericType(type), nameof(Known<>.Order)),
@@ -57,19 +76,29 @@ internal static class KeyOrder
         if (Nullable.GetUnderlyingType(type) is { } inner)
             return NullFirst(
                 value => Expression.Property(value, nameof(Nullable<>.HasValue)),
-                Compare(Expression.Convert(one, inner), Expression.Convert(other, inner)));
+                Compare(Expression.Convert(one, inner), Expression.Convert(other, inner), hasGaps));
         var (found, equal) = (Expression.Variable(typeof(int)), (Expression)Expression.Constant(0));
         var fields = Expression.Block([found], StorableTypes.FieldsOf(type).Reverse().Aggregate(equal, (later, field) =>
         {
-            var first = Expression.Assign(found, Compare(Expression.Field(one, field), Expression.Field(other, field)));
+            var first = Expression.Assign(
+                found, Compare(Expression.Field(one, field), Expression.Field(other, field), hasGaps));
             return Expression.Condition(Expression.Equal(first, equal), later, found);
         }));
-        return type.IsValueType
-            ? fields
-            : NullFirst(value => Expression.ReferenceNotEqual(value, Expression.Constant(null)), fields);
+        return type.IsValueType ? fields : NullFirst(IsNotNull, fields);
+
+        static Expression IsNotNull(Expression value) => Expression.ReferenceNotEqual(value, Expression.Constant(null));
 
         Expression NullFirst(Func<Expression, Expression> exists, Expression both) => Expression.Condition(
-            Expression.AndAlso(exists(one), exists(other)), both, Compare(exists(one), exists(other)));
+            Expression.AndAlso(exists(one), exists(other)), both,
+            hasGaps
+                ? Expression.Condition(
+                    exists(other), Expression.Constant(Unordered), Compare(exists(one), exists(other)))
+                : Compare(exists(one), exists(other)));
+    }
+
+    private static class WithGaps<T>
+    {
+        public static readonly Comparison<T> Compare = Compile<T>(hasGaps: true);
     }
 
     private static class Known<T>

@@ -111,6 +111,9 @@ public sealed class RaftMap<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
             return _indexes;
         RaftItem<TKey, TValue>? before = _items.TryFind(changed, _order, out var old) ? new(changed, old) : null;
         RaftItem<TKey, TValue>? after = next.TryFind(changed, _order, out var value) ? new(changed, value) : null;
+        if (value is not null && HandlerScope.Undecided is { } command
+            && DerivedIndexes.ProblemOf(value, () => old) is { } stale)
+            command.Refuse(stale);
         var indexes = new MapIndex<TKey, TValue>[_indexes.Length];
         for (var at = 0; at < indexes.Length; at++)
             indexes[at] = _indexes[at].Replace(before, after);

@@ -12,6 +12,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
     private readonly List<MachineClass> _all = [];        // the oldest first
     private volatile MachineClass _active;
     private volatile Conversion? _prepared;
+    private int _libraryLevel;                              // of the log before an activation
     private int _recorded;                                  // the class level that the log or an image has shown
 
     /// <exception cref="InvalidOperationException">A class does not fit its predecessor.</exception>
@@ -75,11 +76,12 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
     public Func<Action> Prepare(int version, bool isRehearsal)
     {
         var (from, to) = (_active, At(LevelOf(version)));
-        var (source, isUsed) = (from.Core.Last, from.Core.Steps > 0);
+        var (source, isUsed, libraryLevel) = (from.Core.Last, from.Core.Steps > 0, _libraryLevel);
         return () =>
         {
+            using var rules = new EarlierRules(libraryLevel);
             var step = isRehearsal ? Rehearse() : Convert();
-            return () => _prepared = new Conversion(source, to, step);
+            return () => _prepared = new Conversion(source, to, step, libraryLevel);
         };
 
         MachineStep Rehearse()
@@ -111,7 +113,8 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
     }
 
     public bool IsPrepared(int version) =>
-        _prepared is { } done && done.To.Number == version && ReferenceEquals(done.From, _active.Core.Last);
+        _prepared is { } done && done.To.Number == version && ReferenceEquals(done.From, _active.Core.Last)
+        && done.LibraryLevel == _libraryLevel;
 
     public void Discard() => _prepared = null;
 
@@ -140,6 +143,7 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
         _recorded = inLog;
         _all.ForEach(one => one.Core.Records = members.LibraryLevel >= Protocol.FeatureLevel.Records);
         Reach(members.Level);
+        _libraryLevel = members.LibraryLevel;
     }
 
     /// <summary>Activates the version of a feature level. That is slow unless <see cref="Prepare"/> has run.</summary>
@@ -333,5 +337,5 @@ internal sealed class MachineVersions : IRehearsal, IDescribedTypes
         $"the {what} '{TypedBytes.NameIn(message)}' belongs to an earlier version, and cannot be converted: "
         + (broken.Message.Length > 1000 ? $"{broken.Message[..1000]}…" : broken.Message);
 
-    private sealed record Conversion(MachineStep From, MachineClass To, MachineStep Step);
+    private sealed record Conversion(MachineStep From, MachineClass To, MachineStep Step, int LibraryLevel);
 }

@@ -18,7 +18,7 @@ internal sealed class TablesVerb : ClientVerb
 
     private readonly Option<string> _rebuild = new("--rebuild-index")
     {
-        Description = "Build an index again whose build has failed",
+        Description = "Build an index again. Searches by it, and new values of a unique one, wait meanwhile",
         HelpName = "NAME",
     };
 

@@ -94,7 +94,7 @@ internal sealed class UndoVerb : Verb
         private readonly long? _unitEndMs =
             to.UtcMs % 60_000 == 0 ? to.UtcMs + 60_000 : to.UtcMs % 1000 == 0 ? to.UtcMs + 1000 : null;
 
-        private long _undone, _kept, _split, _justAfter, _withIds, _repairs;
+        private long _undone, _kept, _justAfter, _withIds, _repairs;
 
         public long Lines { get; private set; }
 
@@ -112,23 +112,21 @@ internal sealed class UndoVerb : Verb
                 _justAfter += command.UtcMs > 0 && command.UtcMs < _unitEndMs && !command.IsBackground
                     && command.Rows.Count > 0 && Matches(command) ? 1 : 0;
             });
-            var (lines, place) = (new UndoLines(shard, tables.Tables), shard.Shard is null ? "" : $"{shard.Name}: ");
-            foreach (var step in plan.Steps(tables))
+            var place = shard.Shard is null ? "" : $"{shard.Name}: ";
+            foreach (var step in plan.Steps(tables, shard))
             {
                 folder.ThrowIfStopped();
                 if (step.Obstacle is { } why)
                     Output.WriteLine($"{place}{step} cannot be taken back: {why}");
                 if (!step.Work.IsEmpty)
                     Output.WriteLine($"{place}{step} has {string.Join(", ", step.Work)}. Undo leaves that alone");
-                var corrections = step.Obstacle is null ? lines.Of(step) : [];
-                corrections.ForEach(correction => correction.WriteLine(file));
-                Lines += corrections.Count;
+                step.Line?.WriteLine(file);
+                Lines += step.Line is null ? 0 : 1;
                 _undone += step.Obstacle is null ? 1 : 0;
                 _kept += step.Obstacle is null ? 0 : 1;
                 var isCorrection = Corrector.IsNameOfOne(step.Name);
-                _withIds += !isCorrection && corrections is [.., { Receipt.IsEmpty: false }] ? 1 : 0;
-                _repairs += isCorrection && corrections.Count > 0 ? 1 : 0;
-                _split += corrections.Count > 1 ? 1 : 0;
+                _withIds += !isCorrection && step.Line is { Receipt.IsEmpty: false } ? 1 : 0;
+                _repairs += isCorrection && step.Line is not null ? 1 : 0;
             }
         }
 
@@ -148,9 +146,6 @@ internal sealed class UndoVerb : Verb
             if (_repairs > 0 && _kept > 0)
                 WriteError(line, $"the file takes back {_repairs} corrections although some commands stay, so it may "
                     + "bring back damage that those have repaired. Delete such lines before you first apply it");
-            if (_split > 0)
-                WriteError(line, $"{_split} of the commands need several lines, because their rows exceed the size of "
-                    + "one command. Each line applies by itself, so a conflict leaves its command partly undone");
             Output.WriteLine(
                 (Lines == 0 && _kept > 0 ? $"{path} is not written, because no command can be taken back as a whole"
                     : Lines == 0 ? $"{path} is not written, because there is no row to change back"

@@ -45,7 +45,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
 
         await Run(12, "report", (_, shards) => Wait.Until(
             "one shard reports it",
-            () => Task.FromResult(shards.For("till").Problems().Any(one => one.Code == ProblemCode.ReplayDiffers)),
+            () => Task.FromResult(shards.For("").Problems().Any(one => one.Code == ProblemCode.ReplayDiffers)),
             limit: GroupHosts.MaxWait));
     }
 
@@ -82,7 +82,7 @@ public sealed class HostedReplaySpecs : IAsyncLifetime
         builder.Services.AddSingleton(new Price(price)).AddRaftClient<PricedCafe>("cafe").AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .WithActors((system, _) => _groups = RaftGroups.Get(system))
-            .WithRaftShards<PricedCafe>("cafe", 2, builder.Configuration.GetSection("raft"), _ => "till"));
+            .WithRaftShards<PricedCafe>("cafe", 2, builder.Configuration.GetSection("raft"), _ => ""));
         using var host = builder.Build();
         try
         {

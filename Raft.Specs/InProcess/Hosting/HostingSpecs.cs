@@ -152,6 +152,8 @@ public sealed class HostingSpecs : IDisposable
 
         protected override string Query(string query) => query;
 
+        protected override EmptyMachine? CreateEmpty() => null;
+
         protected override string Capture() => "";
 
         protected override void Restore(string state)

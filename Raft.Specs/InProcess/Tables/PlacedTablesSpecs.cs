@@ -42,8 +42,8 @@ public sealed class PlacedTablesSpecs
             Assert.Equal(count, await ClientOf(set.HostsOf(shard).Max()).Read(new Weigh(depot)));
         }
 
-        var rebuild = await set.Online(1, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Weight");
-        Assert.Contains("has not failed", rebuild.Error);
+        var rebuild = await set.Online(1, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Size");
+        Assert.Contains("there is no index", rebuild.Error);
         var drop = await set.Raft("tables", "--group", "bank-1", "--drop-index", "a:B,C");
         Assert.Matches("no index|finish the rollout", drop.Error);
 

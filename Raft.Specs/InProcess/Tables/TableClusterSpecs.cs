@@ -72,14 +72,18 @@ public sealed class TableClusterSpecs : IDisposable
     }
 
     [Fact]
-    public void A_node_with_an_edited_default_serves_and_warns_once_of_older_backups()
+    public void A_node_with_an_edited_default_serves_only_if_it_states_the_first_one()
     {
         var users = new UserTables(_ward);
         users.Send(new Put(1, "ana"));
         users.Deploy(Indexed, _ward.Follower);
 
         users.Deploy(() => Release(email => new Promoted(email)), _ward.Follower);
+        Assert.Contains(_ward.Follower.Group().Problems(), one => one.Code == ProblemCode.TablesIncompatible);
 
+        users.Deploy(
+            () => Release(email => new Promoted(email), (release, _) => release.Began("users.Rank", 5)),
+            _ward.Follower);
         Assert.Equal("Promoted { Email = ana, Rank = 5 }", users.Read(new Show(1), _ward.Follower));
         Assert.Single(Cluster.Log, line => line.Contains("FirstDefault(\"users.Rank\", 5)", StringComparison.Ordinal));
     }

@@ -26,18 +26,26 @@ public sealed class FirstDefaultSpecs : TableBench
     }
 
     [Fact]
-    public void A_release_is_warned_until_it_states_the_right_default_of_each_added_property()
+    public void A_release_is_refused_until_it_states_the_right_default_of_each_added_property()
     {
-        Assert.Null(Engine.Warning);
         Deploy<Retaxed>();
-        Assert.Contains("write FirstDefault(\"items.Vat\", 19) and FirstDefault(\"items.Note\", null)", Engine.Warning);
+        Assert.Contains("Write FirstDefault(\"items.Vat\", 19)", Engine.Mismatch);
+        Assert.Contains("Write FirstDefault(\"items.Note\", null)", Engine.Mismatch);
+        Assert.DoesNotContain("items.Net", Engine.Mismatch);
 
-        var items = DeployWith(vat: 18);
-        Assert.Contains("first default 18 for items.Vat, but the stored one is 19", Engine.Warning);
+        DeployWith(vat: 18);
+        Assert.Contains("added with the default 19, and this release would give it 18", Engine.Mismatch);
+
+        var items = DeployWith(vat: 19);
         Assert.Equal(19, Read(() => items[1].Vat));
+    }
 
-        DeployWith(vat: 19);
-        Assert.Null(Engine.Warning);
+    [Fact]
+    public void A_leader_refuses_the_edited_default_of_a_host_without_a_replica()
+    {
+        using var other = new OpenTables(release => release.Has<int, Retaxed>());
+
+        Assert.Contains("FirstDefault", Fails(() => Commit(other.Engine.Declaration)));
     }
 
     [Fact]
@@ -45,25 +53,15 @@ public sealed class FirstDefaultSpecs : TableBench
     {
         DeployWith(vat: 18);
 
-        Assert.Contains("Vat = 19", Engine.Inspect(new MemoryStream(_backup), [new("s-1", Engine.Catalog)]).Note);
+        Assert.Contains(
+            "default 19", Engine.Inspect(new MemoryStream(_backup), [new("s-1", Engine.Catalog)]).Mismatch);
         Assert.Contains("Vat = 18", Engine.Inspect(new MemoryStream(_backup), [ShardCatalog.Release]).Note);
-    }
-
-    [Fact]
-    public void Restored_data_is_warned_of_each_default_that_no_line_states()
-    {
-        Deploy<Retaxed>((release, _) => release.Began("items.Note", null));
-
-        ((IStateMachine)Machine).Restore(new MemoryStream(_backup));
-
-        Assert.Contains("gets the defaults items.Vat = 21. If", Engine.WarningForRestored(firstPosition: 1000));
-        Assert.Null(Engine.WarningForRestored(firstPosition: 0));
     }
 
     [Theory]
     [InlineData("Monday")]
     [InlineData(DayOfWeek.Monday)]
-    public void A_value_can_be_written_as_the_warning_shows_it(object day)
+    public void A_value_can_be_written_as_the_refusal_shows_it(object day)
     {
         var items = Deploy<Priced>((release, _) =>
         {

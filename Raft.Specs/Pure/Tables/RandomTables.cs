@@ -23,9 +23,7 @@ internal sealed class RandomTables(int seed)
 {
     public const int Releases = 5, Dropping = 3, KeepMs = 900;
 
-    private const int Keys = 12, Groups = 3;
-
-    private int? _firstRate;
+    private const int Keys = 12, Groups = 3, FirstRate = 19;
 
     /// <summary>The transcripts of the commands, by their entries.</summary>
     public Dictionary<(long Index, long Term), Transcript> Commands { get; } = [];
@@ -54,11 +52,10 @@ internal sealed class RandomTables(int seed)
 
     private Random NewRandom(int salt) => new(unchecked((seed * 7919) + salt));
 
-    /// <summary>
-    /// A row that an earlier release wrote must show one rate for ever, whichever was declared first.
-    /// </summary>
-    private bool Matches(ModelRow seen, ModelRow stored) => (seen.Group, seen.Value) == (stored.Group, stored.Value)
-        && (seen.Rate is null || seen.Rate == (stored.Rate ?? (_firstRate ??= seen.Rate)))
+    /// <summary>A row that an earlier release wrote must show the first default for ever.</summary>
+    private static bool Matches(ModelRow seen, ModelRow stored) =>
+        (seen.Group, seen.Value) == (stored.Group, stored.Value)
+        && (seen.Rate is null || seen.Rate == (stored.Rate ?? FirstRate))
         && (seen.Extra is null || (seen.Extra, seen.Code) == (stored.Extra ?? 3, stored.Code));
 
     [RaftType("work")]
@@ -88,7 +85,6 @@ internal sealed class RandomTables(int seed)
     private sealed class Machine<TRow> : RaftTableMachine
         where TRow : notnull
     {
-        private readonly RandomTables _all;
         private readonly Random _random;
         private readonly RaftTable<int, TRow> _items;
         private readonly Func<int, ModelRow, TRow> _write;
@@ -99,12 +95,14 @@ internal sealed class RandomTables(int seed)
             RandomTables all, int salt, Func<int, ModelRow, TRow> write, Func<TRow, ModelRow> read,
             Func<RaftTable<int, TRow>, int, IEnumerable<RaftItem<int, TRow>>>? byGroup = null)
         {
-            (_all, _random, _write, _read, _byGroup) = (all, all.NewRandom(salt), write, read, byGroup);
+            (_random, _write, _read, _byGroup) = (all.NewRandom(salt), write, read, byGroup);
             _items = Table<int, TRow>("items");
             if (typeof(TRow) == typeof(Unrated))
                 Drop(2, "items.Rate");
             else if (typeof(TRow) != typeof(First))
                 Unrelated("items.Twice");
+            if (typeof(TRow) == typeof(Renamed))
+                FirstDefault("items.Rate", FirstRate);
             Command((Work work) =>
             {
                 var done = all.Commands[(Context.Index, Context.Term)] = new() { OnceKey = work.Key };
@@ -172,6 +170,9 @@ internal sealed class RandomTables(int seed)
                 throw;
             }
 
+            if (own.Code is { } code && _items.Access.Current.Catalog.Indexes.Any(index => index.IsUnique))
+                Check(done, "an accepted value", model => model.Rows.GetValueOrDefault(key)?.Code == code
+                    || model.Rows.Values.All(one => one.Code != code));
             done.Add(model => model with { Rows = model.Rows.SetItem(key, Over(model.Rows.GetValueOrDefault(key))) });
 
             ModelRow Over(ModelRow? old)
@@ -189,7 +190,7 @@ internal sealed class RandomTables(int seed)
             Check(done, "a read",
                model => select(model.Rows.Seek()).ToList() is var stored && stored.Count == seen.Count
                 && seen.Zip(stored)
-                    .All(two => two.First.Key == two.Second.Key && _all.Matches(two.First.Value, two.Second.Value)));
+                    .All(two => two.First.Key == two.Second.Key && Matches(two.First.Value, two.Second.Value)));
         }
     }
 }

@@ -21,7 +21,11 @@ public sealed class RestoredCatalogSpecs : TableBench
     [Fact]
     public void A_first_default_outlasts_restores_in_both_directions()
     {
-        var items = DeployWithDrop<Retaxed>();
+        var items = Deploy<Retaxed>((release, _) =>
+        {
+            release.Drops("items.Note");
+            release.Began("items.Vat", 19);
+        });
 
         foreach (var backup in (byte[][])[_early, _late])
         {
@@ -71,7 +75,7 @@ public sealed class RestoredCatalogSpecs : TableBench
         var refusal = Assert.Throws<InvalidDataException>(
             () => Inspect(_late, CatalogOf("s-1"), CatalogOf("s-2"), right));
 
-        Assert.Contains("(s-1, s-2: items.Vat = 21 as Int32; s-3: items.Vat = 19 as Int32)", refusal.Message);
+        Assert.Contains("(s-1, s-2: items.Vat = 21 as Int32; s-3: items.Vat = 19 as Int32,", refusal.Message);
         Assert.Null(Inspect(recent, CatalogOf("s-1"), right).Note);
     }
 

@@ -46,8 +46,8 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Recovers(Func<IAnyRaftCommand?> handler) => OnFailed((IAnyRaftCommand _, RaftFailure _) => handler());
 
-    public void Later(IAnyRaftCommand command, double seconds = 0) =>
-        StartTimer("later", TimeSpan.FromSeconds(seconds), command);
+    public void Later(IAnyRaftCommand command, double seconds = 0, string name = "later") =>
+        StartTimer(name, TimeSpan.FromSeconds(seconds), command);
 
     public void Emits(IRaftEffect effect) => Emit(effect);
 
@@ -102,6 +102,9 @@ public abstract class TableBench : ILeaderInputs
 
     public bool HasFormerRows { get; set; } = true;
 
+    /// <summary>The level of the log for the next deployment.</summary>
+    public bool HasSafeDefaults { get; set; } = true;
+
     bool ILeaderInputs.Records => true;
 
     long ILeaderInputs.SpareBytes => long.MaxValue;
@@ -139,7 +142,7 @@ public abstract class TableBench : ILeaderInputs
     {
         var image = Image();
         Machine = new OpenTables(declare);
-        (Engine.Node, Engine.RowsOfAChore) = (new NodeId("leader"), 3);
+        (Engine.Node, Engine.RowsOfAChore, Engine.HasSafeDefaults) = (new NodeId("leader"), 3, HasSafeDefaults);
         ((IStateMachine)Machine).Restore(new MemoryStream(image));
         if (Engine.Fit == TableFit.Undeclared)
             Commit(Engine.Declaration);

@@ -32,7 +32,11 @@ public sealed class TableEditSpecs : TableBench
         Deploy<Taxed>((release, _) => release.On((TaxedPay _) => new Taxed(0)));
         Assert.Equal(new(42, 19), Send(new TaxedPay("a")));
 
-        Deploy<Retaxed>((release, _) => release.On((RetaxedPay _) => new Retaxed(0)));
+        Deploy<Retaxed>((release, _) =>
+        {
+            release.On((RetaxedPay _) => new Retaxed(0));
+            release.Began("items.Vat", 19);
+        });
         Assert.EndsWith("it lacks Vat, whose default has been edited", Fails(() => Send(new RetaxedPay("a"))));
         Deploy<Taxed>((release, _) => release.On((SummedPay _) => new Summed()));
         Assert.EndsWith("it has Net, and this release expects Sum", Fails(() => Send(new SummedPay("a"))));

@@ -81,7 +81,31 @@ public sealed class TableIndexSpecs : TableBench
     }
 
     [Fact]
-    public void A_build_that_rows_violate_names_them_enforces_nothing_and_can_be_tried_again()
+    public void A_new_value_waits_until_the_build_of_a_unique_index_has_passed_all_rows()
+    {
+        Load(Deploy<User>(), 9, key => new($"{key}"));
+        var items = Deploy<Unique>();
+        Request(TableRequestKind.Chore);
+
+        Assert.EndsWith("is being built", Waits(() => Do(() => items.Set(10, new("9")))));
+        Load(items, 2, key => new(key == 1 ? "1" : null));
+        FinishChores();
+
+        Assert.EndsWith("10 has the same values as 9", Fails(() => Do(() => items.Set(10, new("9")))));
+    }
+
+    [Fact]
+    public void An_index_that_becomes_unique_refuses_duplicates_at_once_and_delays_nothing()
+    {
+        Load(Deploy<Searched>(), 9, key => new($"{key}"));
+        var items = Deploy<Unique>();
+
+        Assert.EndsWith("10 has the same values as 9", Fails(() => Do(() => items.Set(10, new("9")))));
+        Do(() => items.Set(10, new("10")));
+    }
+
+    [Fact]
+    public void A_build_that_rows_violate_names_them_refuses_new_duplicates_and_ends_after_their_correction()
     {
         Load(Deploy<User>(), 9, key => new(key == 9 ? new string('x', 2000) : $"{key % 7}"));
         var items = Deploy<Unique>();
@@ -91,11 +115,45 @@ public sealed class TableIndexSpecs : TableBench
             "8 has the same values as 1; the values of 9 have more than 1024 bytes",
             Assert.Single(Engine.Symptoms).Detail);
         Waits(() => Keys(() => items.Seek(user => user.Email)));
-        Load(items, 9, _ => new("same"));
-        Load(items, 9, key => new($"{9 - key}"));
+        Fails(() => Do(() => items.Set(10, new("2"))));
+        Do(() => items.Set(8, items[8]));
+        Do(() => items.Set(1, new("a")));
+        Assert.EndsWith("10 has the same values as 8", Fails(() => Do(() => items.Set(10, new("1")))));
+        Do(() => items.Set(9, new("b")));
+        Fails(() => Do(() => items.Set(10, new("b"))));
+
         Request(TableRequestKind.RebuildIndex, Emails);
         FinishChores();
-        Assert.Equal(Enumerable.Range(1, 9).Reverse(), Keys(() => items.Seek(user => user.Email)));
+        Assert.Equal([7, 8, 2, 3, 4, 5, 6, 1, 9], Keys(() => items.Seek(user => user.Email)));
+        Assert.Empty(Engine.Symptoms);
+    }
+
+    [Fact]
+    public void A_build_goes_on_to_the_last_row_after_it_has_named_enough_duplicates()
+    {
+        Load(Deploy<User>(), 20, key => new(key < 20 ? "same" : "last"));
+        var items = Deploy<Unique>();
+        FinishChores();
+
+        Assert.Equal(8, Assert.Single(Engine.Symptoms).Detail!.Split("; ").Length);
+        Fails(() => Do(() => items.Set(21, new("last"))));
+    }
+
+    [Fact]
+    public void A_build_that_has_failed_beside_older_leaders_admits_no_new_value_and_restarts_after_the_upgrade()
+    {
+        HasSafeDefaults = false;
+        Load(Deploy<User>(), 3, key => new($"{key % 2}"));
+        var items = Deploy<Unique>();
+        FinishChores();
+        Assert.EndsWith("see raft status", Waits(() => Do(() => items.Set(4, new("new")))));
+        Do(() => items.Remove(2));
+
+        Engine.HasSafeDefaults = true;
+        FinishChores();
+
+        Do(() => items.Set(4, new("0")));
+        Fails(() => Do(() => items.Set(5, new("1"))));
     }
 
     [Fact]
@@ -164,6 +222,8 @@ public sealed class TableIndexSpecs : TableBench
     private sealed record User(string? Email);
 
     private sealed record Unique([RaftIndex(Unique = true)] string? Email);
+
+    private sealed record Searched([RaftIndex] string? Email);
 
     private sealed record Coded(string? Email, [RaftIndex(Unique = true)] string Code = "");
 

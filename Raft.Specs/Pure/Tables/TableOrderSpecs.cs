@@ -50,7 +50,7 @@ public sealed class TableOrderSpecs : TableBench
     [Fact]
     public void Dates_and_times()
     {
-        Compare(() => new DateTime(Ticks(), Pick(Enum.GetValues<DateTimeKind>())));
+        Compare(() => new DateTime(Ticks(), Pick(DateTimeKind.Utc, DateTimeKind.Unspecified)));
         Compare(() => new DateTimeOffset(Ticks(), TimeSpan.FromHours(_random.Next(-3, 4))));
         Compare(() => DateOnly.FromDayNumber(Integer<ushort>()));
         Compare(() => new TimeOnly(Integer<uint>()));

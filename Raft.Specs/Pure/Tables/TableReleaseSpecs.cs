@@ -16,7 +16,7 @@ public sealed class TableReleaseSpecs : TableBench
         var taxed = Deploy<Taxed>();
         Do(() => taxed.Set(2, new(100)));
 
-        var edited = Deploy<Retaxed>();
+        var edited = Deploy<Retaxed>((release, _) => release.Began("items.Vat", 19));
         Do(() => edited.Set(3, new(100)));
 
         Assert.Equal([19, 19, 21], Read(() => edited.Seek().Select(item => item.Value.Vat).ToList()));
@@ -32,7 +32,7 @@ public sealed class TableReleaseSpecs : TableBench
         Waits(() => follower.Engine.Query(BytesOf(new OpenTables.Ask())));
         Commit(follower.Engine.Declaration);
 
-        var edited = Deploy<Retaxed>();
+        var edited = Deploy<Retaxed>((release, _) => release.Began("items.Vat", 19));
         Assert.Equal(19, Read(() => edited[1].Vat));
     }
 

@@ -61,9 +61,7 @@ internal static class SchemaCheck
                 catalog.Version <= schema.Oldest || catalog.Version > schema.Newest ? ""
                 : $" If no group has activated version {catalog.Version} yet, you can still change it: go back to the "
                     + "schema file from before that version, and accept the release again."));
-        return new CatalogBinding(binding.WithOwnFacts, schema).Warning is { } warning
-            ? throw new RaftCatalogException(warning)
-            : binding.WithOwnFacts;
+        return binding.WithOwnFacts;
     }
 
     private static TableCatalog Activate(TableCatalog catalog, TableSchema schema, DeclaredMigrations migrations)

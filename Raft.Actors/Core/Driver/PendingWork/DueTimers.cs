@@ -5,7 +5,7 @@ namespace Raft.Actors.Driver;
 /// <summary>
 /// Fires a state machine's timers by proposing a <em>tick</em>, a command that runs the next due timer. This happens on
 /// the leader's own thread, so a busy application cannot delay it. The state machine ignores a tick that comes early or
-/// twice.
+/// twice. A timer whose command must wait holds up all later ones, and is tried again at growing intervals.
 /// </summary>
 internal sealed class DueTimers(INodeState node) : ICaller
 {
@@ -19,6 +19,10 @@ internal sealed class DueTimers(INodeState node) : ICaller
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+
+    private (object? Timer, long ClockMs, long? AheadMs) _fired;
+    private TimeSpan _blockedPause;
     private TimeSpan _restsUntil;
     private int _unanswered;
 
@@ -53,17 +57,27 @@ internal sealed class DueTimers(INodeState node) : ICaller
         var (work, clockMs) = (node.Abilities.PendingWork!, leader.ClockMs(node.Now));
         // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
         var tick = new ClientCall(0, new ClientCommand(work.Tick), 0) { IsForwarded = true };
-        _unanswered = Math.Max(1, work.CountDue(clockMs, AheadMs(clockMs), MostTicks));
+        var aheadMs = AheadMs(clockMs);
+        _fired = (work.FirstDue(clockMs, aheadMs), clockMs, aheadMs);
+        _unanswered = _blockedPause > TimeSpan.Zero ? 1 : Math.Max(1, work.CountDue(clockMs, aheadMs, MostTicks));
         for (var left = _unanswered; left > 0; left--)
             propose(tick, this);
     }
 
     void ICaller.Answer(ClientAnswer answer)
     {
-        var until = node.Now + (answer is CommandAnswer.Committed or CommandAnswer.Failed ? Pause : RetryPause);
+        if (_unanswered == 1)
+            _blockedPause = answer is CommandAnswer.Failed && IsStillFirst()
+                ? TimeSpan.FromTicks(Math.Clamp(2 * _blockedPause.Ticks, RetryPause.Ticks, LongestPause.Ticks))
+                : TimeSpan.Zero;
+        var until = node.Now + (_blockedPause > TimeSpan.Zero ? _blockedPause
+            : answer is CommandAnswer.Committed or CommandAnswer.Failed ? Pause : RetryPause);
         (_restsUntil, _unanswered) = (until > _restsUntil ? until : _restsUntil, _unanswered - 1);
         Update();
     }
+
+    private bool IsStillFirst() => _fired is ({ } timer, var clockMs, var aheadMs)
+        && ReferenceEquals(timer, node.Abilities.PendingWork!.FirstDue(clockMs, aheadMs));
 
     private long? AheadMs(long clockMs) =>
         node.Abilities.PendingWork!.HasUtcTimers ? node.WallClock.Agreed(isForCommand: false) - clockMs : null;

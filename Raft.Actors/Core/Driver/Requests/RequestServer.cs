@@ -30,8 +30,7 @@ internal sealed class RequestServer(
             requests.Answer(caller, Requests.Refusal(call, $"{Replica.Self} belongs to another history"));
         else if (call.Request is ClientRead && Reads.Callers.IsRepeated(call, caller))
             caller.Dismiss();
-        else if (call.Request is ClientCommand or ClientRead
-            && node.Settings.Shard?.RefusalOf(call.Shards) is { } why)
+        else if (call.Request is ClientCommand or ClientRead && WhyMisrouted(call) is { } why)
             requests.Answer(caller, new CommandAnswer.Refused(why));
         else if (Refusal(call.Request) is { } reason)
             requests.Answer(caller, Requests.Refusal(call, reason));
@@ -87,6 +86,14 @@ internal sealed class RequestServer(
             : null;
     }
 
+    /// <summary>Only the node that serves a request reads it for its key.</summary>
+    private string? WhyMisrouted(ClientCall call) => node.Settings.Shard is not { } shard ? null
+        : shard.RefusalOf(call.ShardNumber, call.Shards)
+            ?? (node.Settings.Keys is { } keys && (node.Role is Leader || IsServedByAnyNode(call.Request))
+                && node.Abilities.ReadRequest(call.Request) is { } request
+                ? shard.RefusalOfKeyIn(keys.IndexOf(request))
+                : null);
+
     /// <summary>The level that a leader needs. A successor's new command may have no version of its own.</summary>
     private int LevelForLeader(IClientRequest request) => Math.Max(
         LevelsOf(request).Needed,
@@ -124,8 +131,6 @@ internal sealed class RequestServer(
 
     private Signal? ServeHere(ClientCall call, ICaller caller)
     {
-        if (node.Settings.Shard?.WarningOf(call.ShardNumber, call.Shards) is { } warning)
-            requests.Limits.Warn("A ShardedClient lists its shards out of order", warning);
         switch (call.Request)
         {
             case ClientCommand or OpenSession or ChangeMembership or TransferLeadership or ReadLog or GetStateHash

@@ -158,15 +158,15 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.TablesIncompatible => (
             "No data has changed. Deploy the release that ran before, or correct this one as the message says.", null),
         ProblemCode.IndexFailed => (
-            "Correct those rows, and build the index again with raft tables --rebuild-index. Or deploy a release "
-            + "without it, and drop it.", null),
+            "Correct those rows with a command or raft correct. Then run raft tables --rebuild-index, which names "
+            + "any further ones. Or deploy a release without the index, and drop it.", null),
         ProblemCode.MigrationFailing => (
             "The old table is whole. Deploy a corrected migration, and the copy begins again. If the migration has "
             + "back, you can instead send a command that replaces or removes that row.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
-            "The timer stays pending. Deploy a release that knows its command, or end it with CancelTimer. If only a "
-            + "property is unknown, you can also drop that and activate the drop.", null),
+            "The timer stays pending, and all later ones wait behind it. Deploy a release that knows its command, or "
+            + "end it with CancelTimer. If only a property is unknown, you can also drop that and activate the drop.", null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

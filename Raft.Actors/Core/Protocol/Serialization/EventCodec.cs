@@ -15,7 +15,7 @@ internal static class EventCodec
         Format.Record<ImagePart>("IP", Write, ReadImagePart),
         Format.Record<HighWaterMark>("HW", Write, ReadHighWaterMark),
         Format.Record<ReplicaDeleted>("XD", (to, e) => LogCodec.Write(to, 1, e.Members), ReadReplicaDeleted),
-        Format.Record<ShardsCounted>("XS", (to, e) => to.Numbers(e.Count, e.HasExisted ? 1 : 0), ReadShardsCounted),
+        Format.Record<ShardsCounted>("XS", Write, ReadShardsCounted),
     ];
 
     private static ReplicaDeleted ReadReplicaDeleted(WireReader from)
@@ -32,11 +32,27 @@ internal static class EventCodec
         return new ReplicaDeleted(members);
     }
 
+    private static void Write(WireWriter to, ShardsCounted counted)
+    {
+        to.Numbers(counted.Count, counted.HasExisted ? 1 : 0);
+        to.Text(3, counted.KeyMarks ?? "");
+    }
+
     private static ShardsCounted ReadShardsCounted(WireReader from)
     {
-        Span<long> field = stackalloc long[3];
-        from.Numbers(field);
-        return new ShardsCounted((int)field[1]) { HasExisted = field[2] != 0 };
+        var counted = new ShardsCounted(0);
+        while (from.Next())
+        {
+            switch (from.Field)
+            {
+                case 1: counted = counted with { Count = (int)from.Number() }; break;
+                case 2: counted = counted with { HasExisted = from.Number() != 0 }; break;
+                case 3: counted = counted with { KeyMarks = from.Text() }; break;
+                default: from.Skip(); break;
+            }
+        }
+
+        return counted;
     }
 
     private static void Write(WireWriter to, NodeBootstrapped bootstrap)

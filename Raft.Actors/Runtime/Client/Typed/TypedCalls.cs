@@ -84,6 +84,8 @@ internal sealed class TypedCalls(TypedBytes bytes)
             return Refused(problem);
         if (bytes.DifferenceOnReading(command, written, declared) is { } changed)
             return Refused(changed);
+        if (bytes.FaultsOf(command, written) is [var fault, ..])
+            return Refused(fault.Problem);
         var sent = client.Submit(new ClientCommand(written), timeout, bytes, TypedAnswer<TReply>.Of, cancel);
         return bytes.HasAkkaForm(written) ? OrInAkkaForm(sent, client, command, declared, timeout, cancel) : sent;
 

@@ -21,9 +21,9 @@ internal static class IndexedMembers
     /// <exception cref="NotSupportedException">One of them cannot have an index.</exception>
     public static IEnumerable<DeclaredIndex> Of(Type value) => ProblemOf(value) is { } problem
         ? throw new NotSupportedException(problem)
-        : MarksOf(value).OrderByDescending(one => one.Mark.Unique)
+        : MarksOf(value).OrderByDescending(one => one.Mark.RefusesDuplicates)
             .Select(one => new DeclaredIndex(
-                [.. NamesIn(one).Select(name => MemberMarks.MemberOf(value, name)!)], one.Mark.Unique))
+                [.. NamesIn(one).Select(name => MemberMarks.MemberOf(value, name)!)], one.Mark.RefusesDuplicates))
             .DistinctBy(index => index.Name);
 
     /// <summary>The name of the index that some expressions select.</summary>

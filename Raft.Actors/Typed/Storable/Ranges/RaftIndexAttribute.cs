@@ -25,8 +25,17 @@ public sealed class RaftIndexAttribute : Attribute
     public IReadOnlyList<string> Properties { get; }
 
     /// <summary>
-    /// Whether a command fails if it gives two rows of a table the same values, within one shard. A row with a null in
-    /// one of the properties never collides. A <see cref="RaftMap{TKey, TValue}"/> does not support this.
+    /// Whether a command fails if it gives two rows of a table the same values. A row with a null in one of the
+    /// properties never collides. A <see cref="RaftMap{TKey, TValue}"/> does not support this, and a set of shards
+    /// needs <see cref="UniqueInShard"/>.
     /// </summary>
     public bool Unique { get; init; }
+
+    /// <summary>
+    /// As <see cref="Unique"/>, but rows in different shards may have the same values. The two are the same stored
+    /// index, so any release can replace one by the other.
+    /// </summary>
+    public bool UniqueInShard { get; init; }
+
+    internal bool RefusesDuplicates => Unique || UniqueInShard;
 }

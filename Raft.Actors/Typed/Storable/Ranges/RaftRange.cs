@@ -9,8 +9,8 @@ namespace Raft.Actors.Machines;
 /// <remarks>
 /// A bound cannot be null, and excludes an item whose key is null. Enums are sorted by name, so <see cref="From"/>,
 /// <see cref="After"/>, <see cref="Through"/> and <see cref="Before"/> throw a <see cref="NotSupportedException"/> for
-/// a key that is or contains one. In a table, a bound also excludes a row if a null or NaN decides the comparison, as
-/// in SQL. In a map or a set, NaN and a null within a tuple or a record are below all other values.
+/// a key that is or contains one. A bound also excludes an item if a null or NaN in its key decides the comparison,
+/// as in SQL.
 /// </remarks>
 /// <typeparam name="TKey">What the items are sorted by: the key, or the indexed property.</typeparam>
 /// <typeparam name="TItem">The type of the items.</typeparam>

@@ -15,6 +15,9 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
     /// <summary>Only the bounds that say which list this is. A token outside them is from another list.</summary>
     private Func<TPosition, int> SideOfList { get; init; } = _ => 0;
 
+    /// <summary>The positions that an upper bound leaves out, although they lie below it.</summary>
+    private Func<TPosition, bool> IsInGap { get; init; } = _ => false;
+
     private bool IsDescending { get; init; }
 
     private int? PrefixLength { get; init; }
@@ -26,12 +29,15 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
     private static Func<TPosition, int> Narrow(Func<TPosition, int> outer, Func<TPosition, int> inner) =>
         position => outer(position) is not 0 and var side ? side : inner(position);
 
+    private IEnumerable<KeyValuePair<TPosition, TValue>> Entries(Func<TPosition, int> sideOf) =>
+        Tree.Items(sideOf, IsDescending).Where(entry => !IsInGap(entry.Key));
+
     private RaftPage<TItem> Page(int size, string? token)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPageSize);
         var sideOf = string.IsNullOrEmpty(token) ? SideOf : Narrow(SideOf, Beyond(token));
-        var found = Tree.Items(sideOf, IsDescending).Take(size + 1).ToList();
+        var found = Entries(sideOf).Take(size + 1).ToList();
         var next = found.Count > size ? Tokens.Write(found[size - 1].Key, IsDescending, PrefixLength) : null;
         return new(new(found.Take(size).Select(entry => ItemOf(entry.Key, entry.Value))), next);
     }
@@ -54,8 +60,8 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
 
         public override RaftPage<TItem> Page(int size, string? token = null) => range.Page(size, token);
 
-        public override IEnumerator<TItem> GetEnumerator() => range.Tree.Items(range.SideOf, range.IsDescending)
-            .Select(entry => range.ItemOf(entry.Key, entry.Value)).GetEnumerator();
+        public override IEnumerator<TItem> GetEnumerator() =>
+            range.Entries(range.SideOf).Select(entry => range.ItemOf(entry.Key, entry.Value)).GetEnumerator();
 
         internal override RaftRange<TRest, TItem> Match<TRest>(
             RangeBound bound, Func<TKey, int> sideOf, Func<TKey, TRest> restOf)
@@ -71,7 +77,12 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
             return matching.By(position => restOf(keyOf(position)));
         }
 
-        private protected override RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf) =>
-            (range with { SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))) }).By(keyOf);
+        private protected override RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf)
+        {
+            var limited = range with { SideOf = Narrow(range.SideOf, position => sideOf(keyOf(position))) };
+            if (bound is (BoundKind.Before or BoundKind.Through, TKey upper, _) && !EarlierRules.Apply)
+                limited = limited with { IsInGap = at => range.IsInGap(at) || KeyOrder.IsUnordered(keyOf(at), upper) };
+            return limited.By(keyOf);
+        }
     }
 }

@@ -19,7 +19,11 @@ internal static class Initializers
     public static bool Varies(JsonTypeInfo record, StoredMember member, ParameterInfo? own) =>
         (JsonContracts.ConstructorOf(record)
             ?? record.Type.GetConstructor(BindingFlags.Instance | BindingFlags.NonPublic, [])) is { } constructor
-        && VaryingIn(constructor, own).Any(name => name == member.Field.Name || name == $"set_{member.Declared.Name}");
+        && Varies(constructor, member, own);
+
+    /// <summary>The same for one constructor.</summary>
+    public static bool Varies(ConstructorInfo constructor, StoredMember member, ParameterInfo? own) =>
+        VaryingIn(constructor, own).Any(name => name == member.Field.Name || name == $"set_{member.Declared.Name}");
 
     /// <summary>The fields and setters that get such a value. An initializer ends with its assignment.</summary>
     private static IEnumerable<string> VaryingIn(ConstructorInfo constructor, ParameterInfo? own)

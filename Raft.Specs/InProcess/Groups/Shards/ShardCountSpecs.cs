@@ -76,7 +76,7 @@ public sealed class ShardCountSpecs
     }
 
     [Fact]
-    public async Task A_client_with_another_number_is_refused_and_one_with_another_order_is_served()
+    public async Task A_client_with_another_number_or_another_order_is_refused()
     {
         await using var hosts = new GroupHosts(others: 1);
         var groups = hosts[0].StartShards("p", 2, Ballast.Create);
@@ -93,8 +93,11 @@ public sealed class ShardCountSpecs
 
         await Write(right.For(""), 7);
         Assert.Equal(7, await Read(groups[0].Client));
-        await Write(new ShardedClient([groups[1].Client, groups[0].Client]).For(""), 9);
-        Assert.Equal(9, await Read(groups[1].Client));
+        ShardedClient[] swapped = [new([groups[1].Client, groups[0].Client]), new([.. right.Shards.Reverse()])];
+        foreach (var wrong in swapped)
+            Assert.Contains(
+                "takes p-2 for number 1",
+                Assert.IsType<CommandAnswer.Refused>(await wrong.For("").Execute(new byte[4], MaxWait)).Reason);
 
         ShardedClient Connect(int count) => ShardedClient.Connect(hosts.Systems[1], "p", count, hosts.AddressOf(0));
     }

@@ -42,9 +42,7 @@ public sealed class HostedShardsSpecs : IDisposable
             await required.ActorRef.Ask<TypedAnswer<long>>(new Deposit(account, 4), MaxWait);
 
             Assert.Equal(7, await bank.Read(new BalanceOf(account)));
-            foreach (var one in shards.Groups)
-                Assert.Equal(
-                    one == shards.For(account) ? 7 : 0, await one.Client.For<Bank>().Read(new BalanceOf(account)));
+            Assert.Equal(7, await shards.ClientFor(account).For<Bank>().Read(new BalanceOf(account)));
         }
 
         Assert.Equal(TimeSpan.FromSeconds(2), shards.Groups[0].Settings.Consensus.IdlePause);

@@ -76,6 +76,8 @@ public sealed class UnreadableCommandSpecs : IDisposable
 
         protected override string Query(string query) => $"{Balance}";
 
+        protected override Account? CreateEmpty() => null;
+
         protected override string Capture() => $"{Balance}";
 
         protected override void Restore(string state) => Balance = int.Parse(state);

@@ -162,7 +162,7 @@ public sealed class PlacedUndoSpecs
     [RaftType("sum")]
     private sealed record Sum(string Book) : IRaftQuery<int>, IOfBook;
 
-    private sealed record Note([RaftIndex(Unique = true)] int Number, string Text);
+    private sealed record Note([RaftIndex(UniqueInShard = true)] int Number, string Text);
 
     private sealed class Notes : RaftTableMachine
     {

@@ -103,6 +103,8 @@ public sealed class TypeCheckSpecs
 
         protected override int Query(int query) => 0;
 
+        protected override Mutable<T> CreateEmpty() => new(_state);
+
         protected override T Capture() => _state;
 
         protected override void Restore(T state) => _state = state;

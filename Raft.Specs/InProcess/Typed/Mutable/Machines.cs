@@ -21,6 +21,8 @@ internal sealed class Holder<T> : TypedMachine<Go, Go, T, T>
 
     protected override T Query(Go query) => Value;
 
+    protected override Holder<T> CreateEmpty() => new(Value);
+
     protected override T Capture() => Value;
 
     protected override void Restore(T state) => Value = state;
@@ -31,16 +33,19 @@ internal sealed class Sum<TCommand> : TypedMachine<TCommand, string, long, long>
     where TCommand : notnull
 {
     private readonly Func<TCommand, long> _worth;
+    private readonly ActorSystem? _akka;
     private long _sum;
 
     public Sum(Func<TCommand, long> worth) => _worth = worth;
 
     public Sum(Func<TCommand, long> worth, ActorSystem akka)
-        : base(akka) => _worth = worth;
+        : base(akka) => (_worth, _akka) = (worth, akka);
 
     protected override long Apply(CommandContext context, TCommand command) => _sum += _worth(command);
 
     protected override long Query(string query) => _sum;
+
+    protected override Sum<TCommand> CreateEmpty() => _akka is null ? new(_worth) : new(_worth, _akka);
 
     protected override long Capture() => _sum;
 

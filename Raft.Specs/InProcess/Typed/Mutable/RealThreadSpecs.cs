@@ -99,6 +99,8 @@ public sealed class RealThreadSpecs
             };
         }
 
+        protected override Slow CreateEmpty() => new(begun, mayEnd);
+
         protected override int Capture() => _count;
 
         protected override void Restore(int state) => _count = state;

@@ -55,10 +55,35 @@ public sealed class SnapshotCheckSpecs
     {
         using var cluster = new RaftTestCluster(node => node.Start("names", () => new Names(node.System)), nodes: 1);
 
-        Assert.True(ImageCheck.SkipsRestoreOf(new Names(cluster.WaitForLeader().System)));
+        Assert.True(ImageCheck.SkipsRestoreOf(new Wallet(cluster.WaitForLeader().System, hasSecond: false)));
         Assert.False(ImageCheck.SkipsRestoreOf(new Counter(0)));
         Assert.False(ImageCheck.SkipsRestoreOf(new Total()));
         Assert.False(ImageCheck.SkipsRestoreOf(new ContainerMachine()));
+    }
+
+    [Fact]
+    public void A_typed_machine_whose_Restore_cannot_be_checked_does_not_start()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("purse", () => new Unchecked(node.System)), 1);
+
+        cluster.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Contains("must override CreateEmpty", $"{cluster.Nodes[0].Group().Stopped.Exception}");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_private_field_that_Akkas_JSON_drops_refuses_a_snapshot_and_a_command(bool hasSecond)
+    {
+        using var cluster = new RaftTestCluster(
+            node => node.Start("purse", () => new Wallet(node.System, hasSecond)), nodes: 1);
+        var (node, purse) = (cluster.WaitForLeader(), new Purse());
+        cluster.Add(node, purse.Add(5));
+
+        Assert.IsType<CommandAnswer.Refused>(cluster.Snapshot(node));
+        Assert.Contains(cluster.Log, line => line.Contains("Purse._cents", StringComparison.Ordinal));
+        Assert.Contains("_cents", Assert.IsType<CommandAnswer.Refused>(cluster.Add(node, purse).Outcome).Reason);
     }
 
     [RaftType("snapshot-check-add")]
@@ -80,6 +105,7 @@ public sealed class SnapshotCheckSpecs
     private sealed class Names(ActorSystem akka)
         : TypedMachine<string, string, long, SortedDictionary<string, string>>(akka)
     {
+        private readonly Func<Names> _create = () => new(akka);
         private SortedDictionary<string, string> _names = new(StringComparer.Ordinal);
 
         protected override long Apply(CommandContext context, string command)
@@ -93,7 +119,39 @@ public sealed class SnapshotCheckSpecs
 
         protected override SortedDictionary<string, string> Capture() => new(_names, StringComparer.Ordinal);
 
-        protected override void Restore(SortedDictionary<string, string> state) => _names = state;
+        protected override void Restore(SortedDictionary<string, string> state) =>
+            _names = new(state, StringComparer.Ordinal);
+
+        protected override Names CreateEmpty() => _create();
+    }
+
+    private sealed class Purse
+    {
+        private long _cents;
+
+        public long Add(long cents) => _cents += cents;
+
+        public Purse Copy() => (Purse)MemberwiseClone();
+    }
+
+    private class Unchecked(ActorSystem akka) : TypedMachine<long, string, long, Purse>(akka)
+    {
+        private Purse _purse = new();
+
+        protected override long Apply(CommandContext context, long command) => _purse.Add(command);
+
+        protected override long Query(string query) => _purse.Add(0);
+
+        protected override Purse Capture() => _purse.Copy();
+
+        protected override void Restore(Purse state) => _purse = state;
+    }
+
+    private sealed class Wallet(ActorSystem akka, bool hasSecond) : Unchecked(akka)
+    {
+        private readonly Func<Wallet?> _create = () => hasSecond ? new(akka, true) : null;
+
+        protected override Wallet? CreateEmpty() => _create();
     }
 
     private sealed class Counter(int lost) : IStateMachine

@@ -74,7 +74,8 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
         [typeof(AllowFounding)] = s => new AllowFounding(s.Number()),
         [typeof(ListData)] = _ => ListData.Instance,
         [typeof(HostData)] = s => new HostData([$"/{s.Text()}"], [s.Node().Value, s.Node().Value]),
-        [typeof(ShardsCounted)] = s => new ShardsCounted(s.Random.Next()) { HasExisted = s.Coin() },
+        [typeof(ShardsCounted)] = s =>
+            new ShardsCounted(s.Random.Next()) { HasExisted = s.Coin(), KeyMarks = s.Coin() ? "1f query 'a'" : null },
         [typeof(FetchBackup)] = s =>
             new FetchBackup(s.Text(), s.Random.Next(), s.Number(), s.Number()) { MayBeStale = s.Coin() },
         [typeof(BackupPart)] = s => new BackupPart(s.Coin() ? s.Draw<LedgerSnapshot>() : null, s.Bytes(), s.Text()),

@@ -45,6 +45,7 @@ internal static class Structure
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),
         nameof(ShardsCounted.HasExisted), nameof(HighWaterMark.JournalInside), nameof(HighWaterMark.LastMembers),
+        nameof(ShardsCounted.KeyMarks),
     ];
 
     /// <summary>The newer parts of a type.</summary>

@@ -78,8 +78,7 @@ internal sealed class MemoryFolder
         using var tables = new RolledTables(shard, shard.BackupUpTo(since), Files);
         tables.RollTo(since);
         tables.RollTo(shard.LastIndex, command => plan.Add(command, isChosen(command)));
-        var lines = new UndoLines(shard, tables.Tables);
-        return [.. plan.Steps(tables).Select(step => (step, step.Obstacle is null ? lines.Of(step) : []))];
+        return [.. plan.Steps(tables, shard).Select(step => (step, new[] { step.Line }.OfType<Correction>().ToList()))];
     }
 
     private LogFile ReadLog(string name)

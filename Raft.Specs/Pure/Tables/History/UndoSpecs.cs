@@ -245,17 +245,36 @@ public sealed class UndoSpecs : HistoryBench
     }
 
     [Fact]
-    public void The_rows_of_a_large_deletion_return_in_lines_that_each_fit_into_a_command()
+    public void A_deletion_that_no_single_correction_can_take_back_stays_with_what_it_builds_on()
     {
         var items = Start<string>();
         foreach (var key in Enumerable.Range(1, 30))
-            DoAt(1, () => items.Set(key, new('x', 100_000)));
+            DoAt(key == 1 ? Wrong : 1, () => items.Set(key, new('x', 100_000)));
         DoAt(Wrong, () => Enumerable.Range(1, 30).ToList().ForEach(key => items.Remove(key)));
 
-        var lines = Assert.Single(Undo()).Lines;
+        var steps = Undo();
 
-        Assert.Equal(30, lines.Sum(line => line.Rows.Count));
-        Assert.All(lines, line => Assert.InRange(line.Write().Length, 1, MaxCommandBytes / 2));
+        Assert.Equal("its 30 rows do not fit into one correction", steps[0].Step.Obstacle);
+        Assert.EndsWith("since, and stays", steps[1].Step.Obstacle);
+        Assert.Empty(Changes(steps));
+    }
+
+    [Fact]
+    public void One_conflict_leaves_all_rows_of_a_large_command_as_they_are()
+    {
+        var items = Start<int>();
+        DoAt(Wrong, () => Enumerable.Range(1, 1500).ToList().ForEach(key => items.Set(key, 10)));
+        var line = Assert.Single(Assert.Single(Undo()).Lines);
+        var order = new CorrectionOrder("ana", 1, new(CorrectionMode.Apply, "undo", [line])).Write();
+        History = line.History;
+
+        Do(() => items.Set(7, 11));
+        Assert.Equal(CorrectionOutcome.Conflict, CorrectionAnswer.Read(Commit(order)).Outcome);
+        Assert.Equal(1500, Read(() => items.Count));
+
+        Do(() => items.Set(7, 10));
+        Commit(order);
+        Assert.Equal(0, Read(() => items.Count));
     }
 
     private static IEnumerable<string> Changes(List<(UndoStep Step, List<Correction> Lines)> steps) => steps

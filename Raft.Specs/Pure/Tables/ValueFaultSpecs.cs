@@ -1,0 +1,155 @@
+using System.Collections.Immutable;
+using System.Text;
+using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Specs.Pure.Tables;
+
+/// <summary>Local times, undeclared null items and stale index values: new ones are refused, old ones stay.</summary>
+public sealed class ValueFaultSpecs : TableBench
+{
+    private static readonly DateTime Local = new(2027, 1, 5, 9, 30, 0, DateTimeKind.Local);
+    private static readonly DateTime Utc = new(2027, 1, 5, 9, 30, 0, DateTimeKind.Utc);
+
+    [Fact]
+    public void A_local_time_is_refused_wherever_a_row_has_it()
+    {
+        var items = Deploy<Visit>();
+
+        Assert.Contains("Visit.At has a local DateTime", Refusal(items, new(Local)));
+        Assert.Contains("Step.Due", Refusal(items, new(Utc, Step: new(Utc, new(Local, null)))));
+        Assert.Contains("Visit.Days", Refusal(items, new(Utc, Days: [new(Local, 1)])));
+        Do(() => items.Set(1, new(default, "2027-01-05T09:30:00.0000000 local")));
+    }
+
+    [Fact]
+    public void Keys_timers_and_effects_count_too_even_if_the_handler_catches_all()
+    {
+        RaftTable<DateTime, int> days = null!;
+        Deploy(release =>
+        {
+            days = release.Has<DateTime, int>("days");
+            release.On((Remind _) => 0);
+            release.Runs((Mail _) => { });
+        });
+
+        Assert.All<Action>(
+            [() => days.Set(Local, 1), () => Machine.Later(new Remind(Local)), () => Machine.Emits(new Mail(Local))],
+            write => Assert.Contains("local DateTime", Fails(() => Do(() => Record.Exception(write)))));
+    }
+
+    [Fact]
+    public void A_stored_local_time_can_be_read_kept_moved_and_passed_on_but_not_replaced_by_another()
+    {
+        var items = Deploy<Visit>((release, _) => release.Runs((Mail _) => { }));
+        Plant("""{"At":"2027-01-05T09:30:00.0000000 local","Note":"","Step":null,"Days":null}""");
+
+        Do(() => items.Set(1, new(Local, "blind")));
+        Do(() => items.Set(2, items[1] with { Note = "moved" }));
+        Do(() => Machine.Emits(new Mail(items[1].At)));
+
+        Assert.Equal(DateTimeKind.Local, Read(() => items[2].At.Kind));
+        Fails(() => Do(() => items.Set(1, items[1] with { At = Local.AddDays(1) })));
+    }
+
+    [Fact]
+    public void A_null_is_refused_only_in_a_collection_that_declares_none()
+    {
+        var items = Deploy<Post>();
+
+        Assert.Contains("Post.Tags has a null", Refusal(items, new(["tea", null!])));
+        Assert.Contains("Post.Links has a null", Refusal(items, new([], Links: [new("a", [null!])])));
+        Assert.Contains("Post.Links has a null", Refusal(items, new([], Links: [new("a", null!)])));
+        Assert.Contains("Post.Short has a null", Refusal(items, new([], Short: [null!])));
+        Do(() => items.Set(1, new([], Gaps: [null])));
+    }
+
+    [Fact]
+    public void A_row_with_a_null_item_can_be_updated_but_gets_none_elsewhere()
+    {
+        var items = Deploy<Post>();
+        Plant("""{"Tags":[null],"Gaps":null,"Links":null,"Short":null}""");
+
+        Do(() => items.Set(1, items[1] with { Tags = items[1].Tags.Add("tea") }));
+
+        Assert.Equal(2, Read(() => items[1].Tags.Count));
+        Fails(() => Do(() => items.Set(1, items[1] with { Short = [null!] })));
+    }
+
+    [Fact]
+    public void An_indexed_value_that_with_leaves_stale_is_refused()
+    {
+        var items = Deploy<User>();
+        Do(() => items.Set(1, new("old@x")));
+
+        Assert.Contains("set Key there too", Fails(() => Do(() => items.Set(1, items[1] with { Email = "ana@x" }))));
+        Fails(() => Do(() => items.Set(2, new User("bob@x") with { Email = "eve@x" })));
+        Do(() => items.Set(1, items[1] with { Email = "OLD@x", Logins = 1 }));
+        Do(() => items.Set(1, items[1] with { Email = "ana@x", Key = "ANA@X" }));
+    }
+
+    [Fact]
+    public void A_row_that_is_stale_already_can_be_updated_and_corrected()
+    {
+        var loose = Deploy<LooseUser>();
+        Do(() => loose.Set(1, new("ana@x", 0, "OLD@X")));
+        var items = Deploy<User>();
+
+        Do(() => items.Set(1, items[1] with { Logins = 1 }));
+        Fails(() => Do(() => items.Set(1, items[1] with { Key = "OTHER@X" })));
+        Do(() => items.Set(1, new("ana@x")));
+    }
+
+    [Fact]
+    public void An_indexed_value_from_the_clock_or_a_subclass_may_have_any_value()
+    {
+        var items = Deploy<Payment>();
+
+        Do(() => items.Set(1, new Card("4242") with { Stage = 7, At = Utc, Slug = "own" }));
+
+        Assert.Equal(7, Read(() => items[1].Stage));
+    }
+
+    private string Refusal<TRow>(RaftTable<int, TRow> items, TRow row)
+        where TRow : notnull => Fails(() => Do(() => items.Set(1, row)));
+
+    /// <summary>Stores the row 1 as an earlier version did.</summary>
+    private void Plant(string json) => Do(() =>
+    {
+        var (tables, table) = (TableScope.TablesOf(Machine.Handlers)!, Engine.Binding["items"]);
+        var name = new CompactWriter().Raw(table.Stored.Prefix).UsualKey(1, table.Key.Stored)!.Written;
+        TableRow row = new(tables.Catalog.Revision, "1"u8.ToArray(), Encoding.UTF8.GetBytes(json));
+        tables.Replace(table, Row.Key(TableHead.Data, name), null, row);
+    });
+
+    private sealed record Visit(DateTime At, string Note = "", Step? Step = null, RaftMap<DateTime, int>? Days = null);
+
+    private sealed record Step(DateTime? Due, Step? Next);
+
+    private sealed record Post(
+        RaftList<string> Tags, RaftList<string?>? Gaps = null, RaftMap<string, RaftList<string>>? Links = null,
+        ImmutableArray<string>? Short = null);
+
+    private sealed record LooseUser(string Email, int Logins, [RaftIndex(Unique = true)] string Key);
+
+    private sealed record User(string Email, int Logins = 0)
+    {
+        [RaftIndex(Unique = true)]
+        public string Key { get; init; } = Email.ToUpperInvariant();
+    }
+
+    private abstract record Payment([RaftIndex] int Stage, [RaftIndex] string Slug)
+    {
+        [RaftIndex]
+        public DateTime At { get; init; } = DateTime.UtcNow;
+    }
+
+    [RaftType("card")]
+    private sealed record Card(string Number) : Payment(1, $"{Number}-{Guid.NewGuid()}");
+
+    [RaftType("remind")]
+    private sealed record Remind(DateTime At) : IRaftCommand<int>;
+
+    [RaftType("mail")]
+    private sealed record Mail(DateTime At) : IRaftEffect;
+}
