@@ -91,11 +91,12 @@ public sealed class FrozenDataSpecs
     [Fact]
     public void The_examples_of_each_stored_format_stay()
     {
-        const string UnsentQuery = "KeyValueMessage 011307";    // no query is stored, and 0.8.0 does not send this one
+        // No query or answer is stored, and 0.8.0 sends these to no other node.
+        string[] unsent = ["KeyValueMessage 011307", "KeyValueMessage 0115", "KeyValueMessage 012f"];
         var records = RaftCodec.Types.Select(type => type.Manifest).Where(one => !RaftCodec.Travels(one)).ToHashSet();
         foreach (var folder in Release.All.Where(release => release.Level > 0).Select(release => release.Folder))
         {
-            Assert.Empty(Examples(folder, "plain.txt").Where(example => !example.StartsWith(UnsentQuery))
+            Assert.Empty(Examples(folder, "plain.txt").Where(example => !unsent.Any(example.StartsWith))
                 .Except(Examples(PresentExamples, "plain.txt")));
             Assert.Empty(Examples(folder, "golden.txt").Where(example => records.Contains(example[..2]))
                 .Except(Examples(PresentExamples, "golden.txt")));

@@ -23,6 +23,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
     private readonly Scrubber _scrubber;
     private readonly ServingCheck _serving;
     private readonly DueTimers _timers;
+    private readonly DueLeases _leases;
     private readonly StarvedLeader _pool;
     private readonly ClockWatch _clocks;
     private readonly SlowDisk _disk;
@@ -50,7 +51,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         (Settings, _effects, _random, _observer) = (settings, effects, random, observer ?? new());
         (Machine, Abilities) = (machine, machine.Abilities);
         Applier = new Applier(machine, Abilities, hashesState: settings.CompareInterval > TimeSpan.Zero);
-        (_timers, _pool) = (new DueTimers(this), new StarvedLeader(this, effects, _observer));
+        (_timers, _leases, _pool) = (new(this), new(this), new StarvedLeader(this, effects, _observer));
         (Comparison, _clocks) = (new StateComparison(this, this, _observer), new ClockWatch(this, _observer));
         (Gate, WallClock) = (new PeerGate(this, effects, _observer, _pool), new WallClock(this, effects, _observer));
         _restorer = new MachineRestorer(this, this, effects, images);
@@ -158,7 +159,11 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             _scrubber.CheckDeadline(now);
         _requests.RefuseOverdue(now);
         if (!_isSuspended)
+        {
             _timers.Fire(Receive);
+            _leases.Fire(Receive);
+        }
+
         if (_write.WhyOverdue(now) is { } overdue)
             StopForStorage(overdue);
         else if (_writing is null && !_isSuspended && Role is { } role && role.Wake.At <= now)
@@ -341,6 +346,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         if (Succession?.TurnEnded() is { } resumed)
             _inputs.Add(NodeInput.Of(resumed));
         _timers.Update();
+        _leases.Update();
         Gate.TurnEnded();
         _serving.Update();
         _observer.Ends(turn);
@@ -357,7 +363,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         else if (Role is not null && !_isSuspended)
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
-        at = _isSuspended ? at : Earlier(at, Earlier(_scrubber.DueAt, _timers.DueAt));
+        at = _isSuspended ? at : Earlier(Earlier(at, _scrubber.DueAt), Earlier(_timers.DueAt, _leases.DueAt));
         if (!_isStopped)
             _timer.Set(at);
     }

@@ -32,6 +32,9 @@ internal sealed record MachineAbilities
     /// <summary>Its timers and effects, or null.</summary>
     public IPendingWork? PendingWork { get; init; }
 
+    /// <summary>Its leases, which end only with an entry; or null.</summary>
+    public LeaseExpiry? Leases { get; init; }
+
     /// <summary>Its versions, or null.</summary>
     public ISuccession? Succession { get; init; }
 
@@ -135,6 +138,11 @@ internal sealed record MachineAbilities
         ReserveFor = command => isInner(command) ? ReserveFor(command) : 0,
     };
 }
+
+/// <summary>What a leader needs to end the leases of a machine.</summary>
+/// <param name="DueMs">For a term: the cluster's time at which they need the command, or null.</param>
+/// <param name="Command">Ends those that are over.</param>
+internal sealed record LeaseExpiry(Func<long, long?> DueMs, ReadOnlyMemory<byte> Command);
 
 /// <summary>The timers and effects that a machine has applied, as its leader needs them.</summary>
 internal interface IPendingWork

@@ -103,6 +103,7 @@ public sealed partial class KeyValueMachine : IDurableStateMachine
         OnlyReplacesLeases = command => StoreCosts.OnlyReplacesLeases(command, _store),
         HoldsMoreThan = (bytes, command) => StoreCosts.HoldsMoreThan(bytes, command, _store),
         ShortenHistory = ShortenHistory,
+        Leases = new(term => _store.Leases.EntryDueMs(term), KeyValueCodec.Encode(new KeyValueCommand.EndLeases())),
     };
 
     private void BeginEpoch(long position)

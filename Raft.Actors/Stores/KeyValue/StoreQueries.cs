@@ -31,8 +31,6 @@ internal readonly struct StoreQueries(VersionedStore store)
                 var refused => refused,
             },
             KeyValueQuery.Leases => new KeyValueAnswer.Leases(store.Leases.Ids),
-            KeyValueQuery.NextEnd =>
-                new KeyValueAnswer.NextEnd(store.Leases.FirstEndMs ?? 0, store.Leases.ClockMs, store.Leases.Term.Term),
             _ => new KeyValueAnswer.Unreadable(problem),
         });
     }

@@ -42,20 +42,6 @@ public sealed partial class KeyValueStore
         Read(new KeyValueQuery.Leases(), Latest, timeout, cancel);
 
     /// <summary>
-    /// Expires the store's leases on time while this process's node is the leader. If your application embeds a
-    /// <see cref="KeyValueMachine"/> and uses leases, run this on every node, since any of them can become the leader.
-    /// The <c>raft</c> program does so itself.
-    /// </summary>
-    /// <param name="leadership">The leadership of the node's group.</param>
-    /// <param name="stop">Stops expiring leases.</param>
-    /// <returns>Completes when <paramref name="stop"/> is cancelled or the node stops.</returns>
-    public Task KeepLeases(Leadership leadership, CancellationToken stop)
-    {
-        ArgumentNullException.ThrowIfNull(leadership);
-        return leadership.RunWhileLeader(new LeaseKeeper(client, leadership).Run, stop);
-    }
-
-    /// <summary>
     /// Reads a lease with its remaining time. The state knows only the time of its last command, which can be long ago.
     /// So the first call in a term writes an entry to learn the cluster's time, and later calls add the time that has
     /// passed locally. If the lease has run out, the call also writes an entry, which deletes it.

@@ -36,7 +36,7 @@ internal static class KeyValueCodec
         Range = 18,
         // 19 is used up.
         Leases = 20,
-        NextEnd = 21,
+        // 21 is used up.
         Page = 22,
         Transact = 23,
         LeaseTime = 24,
@@ -58,7 +58,7 @@ internal static class KeyValueCodec
         Renewed = 44,
         Leased = 45,
         LeaseIds = 46,
-        NextLeaseEnd = 47,
+        // 47 is used up.
         Paged = 48,
         Transacted = 49,
         TimeOfLease = 50,
@@ -101,7 +101,6 @@ internal static class KeyValueCodec
         KeyValueQuery.Transact read => Begin(Kind.Transact).Write(read.Transaction, isExtended: true).Written,
         KeyValueQuery.LeaseTime lease => Begin(Kind.LeaseTime).Signed(lease.Id).Flag(lease.WithKeys).Written,
         KeyValueQuery.Leases => Begin(Kind.Leases).Written,
-        KeyValueQuery.NextEnd => Begin(Kind.NextEnd).Written,
         _ => throw new ArgumentOutOfRangeException(nameof(query), query, "no such query"),
     };
 
@@ -129,8 +128,6 @@ internal static class KeyValueCodec
         KeyValueAnswer.LeaseTime time => Lease(Begin(Kind.TimeOfLease), time.Lease)
             .Number(time.ClockMs).Number(time.Term).Number(time.Revision).Written,
         KeyValueAnswer.Leases leases => Begin(Kind.LeaseIds).All(leases.Ids, Signed).Written,
-        KeyValueAnswer.NextEnd next =>
-            Begin(Kind.NextLeaseEnd).Number(next.EndMs).Number(next.ClockMs).Number(next.Term).Written,
         _ => throw new ArgumentOutOfRangeException(nameof(answer), answer, "no such response"),
     };
 
@@ -232,7 +229,6 @@ internal static class KeyValueCodec
             Kind.Transact => new KeyValueQuery.Transact(TransactionCodec.ReadTransaction(ref reader, isExtended: true)),
             Kind.LeaseTime => new KeyValueQuery.LeaseTime(reader.Signed(), reader.Flag()),
             Kind.Leases => new KeyValueQuery.Leases(),
-            Kind.NextEnd => new KeyValueQuery.NextEnd(),
             _ => null,
         };
         return Close(query, kind, reader, ref problem);
@@ -265,7 +261,6 @@ internal static class KeyValueCodec
             Kind.TimeOfLease =>
                 new KeyValueAnswer.LeaseTime(Lease(ref reader), reader.Number(), reader.Number(), reader.Number()),
             Kind.LeaseIds => new KeyValueAnswer.Leases(TransactionCodec.All(ref reader, Signed)),
-            Kind.NextLeaseEnd => new KeyValueAnswer.NextEnd(reader.Number(), reader.Number(), reader.Number()),
             _ => null,
         };
         return Close(answer, kind, reader, ref problem) ?? new KeyValueAnswer.Unreadable(problem);

@@ -168,9 +168,6 @@ public abstract record KeyValueQuery
 
     /// <summary>Reads the ids of all leases. The answer is <see cref="KeyValueAnswer.Leases"/>.</summary>
     internal sealed record Leases : KeyValueQuery;
-
-    /// <summary>Reads when the next lease ends. The answer is <see cref="KeyValueAnswer.NextEnd"/>.</summary>
-    internal sealed record NextEnd : KeyValueQuery;
 }
 
 /// <summary>An answer of the key-value store.</summary>
@@ -283,12 +280,6 @@ internal abstract record KeyValueAnswer
     /// <summary>All leases.</summary>
     /// <param name="Ids">Their ids, in order.</param>
     public sealed record Leases(IReadOnlyList<long> Ids) : KeyValueAnswer;
-
-    /// <summary>When the next lease ends.</summary>
-    /// <param name="EndMs">The cluster's time at which it ends, or 0 if there are no leases.</param>
-    /// <param name="ClockMs">The cluster's time of the last command.</param>
-    /// <param name="Term">The term of that command.</param>
-    public sealed record NextEnd(long EndMs, long ClockMs, long Term) : KeyValueAnswer;
 
     /// <summary>The state machine could not read the command or the query. Nothing was changed.</summary>
     /// <param name="Problem">The problem, as a sentence.</param>

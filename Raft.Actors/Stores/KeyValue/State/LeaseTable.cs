@@ -18,6 +18,10 @@ internal sealed class LeaseTable
     // An entry has room for this many leases with ids of its own.
     private const int IdsPerEntry = 128;
 
+    // The next leader continues the clock from the last entry. So a quiet cluster writes an entry after a tenth of the
+    // time that the first lease has left, within these bounds.
+    private const long MinQuietMs = GraceMs, MaxQuietMs = 60_000;
+
     private readonly Dictionary<long, StoredLease> _leases = [];
     private SortedSet<(long EndMs, long Id)> _ends = [];
     private ulong _sum;
@@ -39,6 +43,14 @@ internal sealed class LeaseTable
 
     /// <summary>The hash of all that an image has of the leases.</summary>
     public ulong Hash => new Protocol.FieldHash(_sum).And(Term.Term).And(Term.SinceMs).Value;
+
+    /// <summary>
+    /// When a leader must write an entry, because the cluster's clock moves only with entries; null without leases. A
+    /// new term needs one at once, which begins its grace period.
+    /// </summary>
+    public long? EntryDueMs(long term) => FirstEndMs is not { } endMs ? null
+        : Term.Term != term ? 0
+        : Math.Min(endMs, ClockMs + Math.Clamp((endMs - ClockMs) / 10, MinQuietMs, MaxQuietMs));
 
     /// <summary>Returns a lease, or null.</summary>
     public StoredLease? Find(long id) => _leases.GetValueOrDefault(id);

@@ -24,8 +24,6 @@ public sealed class KeyLeaseSpecs : IAsyncLifetime
     public async Task A_key_ends_with_its_lease_in_an_idle_cluster_and_not_early()
     {
         var store = Start();
-        using var stop = new CancellationTokenSource();
-        var keeping = store.KeepLeases(_node.Group.Leadership, stop.Token);
         var clock = new Stopwatch();
 
         // On a busy machine a lease can end before its key is written.
@@ -42,8 +40,6 @@ public sealed class KeyLeaseSpecs : IAsyncLifetime
         Assert.True(clock.Elapsed >= TimeToLive, $"it ended after {clock.Elapsed}");
         Assert.Equal(
             new KeyValueReply.Rejected(StoreProblem.NoSuchLease, 0), await store.Renew(lease.Id, DiskNode.MaxWait));
-        await stop.CancelAsync();
-        await keeping.WaitAsync(DiskNode.MaxWait);
     }
 
     [Fact]

@@ -56,11 +56,7 @@ public sealed class TestClusterSpecs
     [Fact]
     public void The_store_of_the_document_works_and_its_key_expires()
     {
-        using var cluster = new RaftTestCluster(node =>
-        {
-            var group = node.Start("store", () => new KeyValueMachine());
-            _ = new KeyValueStore(group.Client).KeepLeases(group.Leadership, CancellationToken.None);
-        });
+        using var cluster = new RaftTestCluster(node => node.Start("store", () => new KeyValueMachine()));
         var group = cluster.WaitForLeader().Group();
         cluster.Advance(Second * 2);
 

@@ -38,50 +38,30 @@ public sealed class LeaseClockSpecs
         first.Apply(new(2, 2, termAtMs) { Level = level }, other);
 
         restored.Restore(new MemoryStream(DurableStore.BytesOf(first.Capture())), 2);
-        Assert.All([first, restored], machine => Assert.Equal(
-            termAtMs + leftMs,
-            Assert.IsType<KeyValueAnswer.NextEnd>(
-                KeyValueCodec.DecodeAnswer(machine.Query(KeyValueCodec.Encode(new KeyValueQuery.NextEnd())))).EndMs));
+        var query = KeyValueCodec.Encode(new KeyValueQuery.LeaseTime(7, WithKeys: false));
+        Assert.All([first, restored], machine =>
+        {
+            var time = Assert.IsType<KeyValueAnswer.LeaseTime>(KeyValueCodec.DecodeAnswer(machine.Query(query)));
+            Assert.Equal(termAtMs + leftMs, time.ClockMs + time.Lease.LeftMs);
+        });
     }
 
     [Theory]
+    [InlineData(2_000, 2_000)]
     [InlineData(20_000, 5_000)]
     [InlineData(300_000, 30_000)]
     [InlineData(86_400_000, 60_000)]
-    public void A_quiet_cluster_records_its_clock_so_that_the_next_leader_continues_it(long endMs, long quietMs)
+    public void A_quiet_cluster_records_its_clock_so_that_the_next_leader_continues_it(long timeToLiveMs, long quietMs)
     {
-        Assert.False(IsDue(endMs, clockMs: 0, atMs: 0));
-        Assert.False(IsDue(endMs, clockMs: 0, atMs: quietMs - 1));
-        Assert.True(IsDue(endMs, clockMs: 0, atMs: quietMs));
+        using var machine = new KeyValueMachine();
+        var leases = ((IStateMachine)machine).Abilities.Leases!;
+        Assert.Null(leases.DueMs(1));
+
+        machine.Apply(new(1, 1, 100), KeyValueCodec.Encode(new KeyValueCommand.Grant(7, timeToLiveMs)));
+
+        Assert.Equal(100 + quietMs, leases.DueMs(1));
+        Assert.Equal(0, leases.DueMs(2));
     }
-
-    [Fact]
-    public void A_lease_is_over_when_its_time_has_passed_since_a_command_that_was_seen()
-    {
-        Assert.False(IsDue(endMs: 5000, clockMs: 3000, atMs: 100));
-        Assert.False(IsDue(endMs: 5000, clockMs: 3000, atMs: 2099));
-        Assert.True(IsDue(endMs: 5000, clockMs: 3000, atMs: 2100));
-    }
-
-    [Fact]
-    public void A_later_command_makes_the_estimate_better_and_never_worse()
-    {
-        Assert.False(IsDue(endMs: 5000, clockMs: 3000, atMs: 100));
-        Assert.False(IsDue(endMs: 5000, clockMs: 4500, atMs: 1100));
-        Assert.True(IsDue(endMs: 5000, clockMs: 4500, atMs: 1600));
-    }
-
-    [Fact]
-    public void A_new_term_needs_an_entry_and_begins_a_new_estimate()
-    {
-        Assert.False(IsDue(endMs: 9000, clockMs: 8000, atMs: 100));
-
-        Assert.True(IsDue(endMs: 9000, clockMs: 8000, atMs: 200, term: 2));
-        Assert.False(IsDue(endMs: 9000, clockMs: 2000, atMs: 1200, term: 2, seen: 2));
-    }
-
-    [Fact]
-    public void Without_leases_there_is_nothing_to_do() => Assert.False(IsDue(endMs: 0, clockMs: 1, atMs: 9, term: 2));
 
     [Fact]
     public void The_time_left_needs_one_entry_in_a_term_and_then_follows_this_clock()
@@ -97,7 +77,4 @@ public sealed class LeaseClockSpecs
     private long? LeftMs(long atMs, long term = 1, bool isJustWritten = false) => _clock.LeftMs(
         new KeyValueAnswer.LeaseTime(new KeyValueAnswer.Leased(7, 900_000, 900_000, []), 5000, term, 1),
         TimeSpan.FromMilliseconds(atMs), isJustWritten);
-
-    private bool IsDue(long endMs, long clockMs, long atMs, long term = 1, long seen = 1) => _clock.IsEntryDue(
-        new KeyValueAnswer.NextEnd(endMs, clockMs, seen), term, TimeSpan.FromMilliseconds(atMs));
 }
