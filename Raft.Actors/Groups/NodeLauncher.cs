@@ -36,7 +36,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
             Settings = settings with
             {
                 Shard = recipe.Shard,
-                HasLogBackup = settings.Backups.HasLog && !settings.IsDrill,
+                HasLogBackup = settings.Backups.HasLog,
                 InitialConfiguration = autopilot is not null ? ClusterConfiguration.Empty
                     : recipe.Shard is null ? settings.InitialConfiguration
                     : settings.InitialConfiguration.PreferLeader(recipe.Shard.Index),
@@ -145,8 +145,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     private HostData ListData() => LocalGroups.ListData(RaftGroups.Get(system).All);
 
     private static NodeServices ServicesOf(RaftGroup group, RaftSettings settings) => new(
-        Runner: (handlers, attempts) =>
-            EffectRunner.Props(group.Name, settings.Node, group.Local, handlers, attempts, settings.HoldsEffects),
+        Runner: (handlers, attempts) => EffectRunner.Props(group.Name, settings.Node, group.Local, handlers, attempts),
         Front: GroupActor.Props(group.Client, settings.AskTimeout, () => group.Leadership),
         Around: request => Reach.Group.Covers(request) && group.Own is { CannotServe: true, HasOthers: true }
             ? Send(group.Client, request, settings.AskTimeout)
@@ -157,7 +156,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         {
             ClientRead read => await client.Read(read, timeout).ConfigureAwait(false),
             ClientCommand command => await client.Execute(command, timeout).ConfigureAwait(false),
-            _ => await client.OpenSession(timeout).ConfigureAwait(false),
+            _ => await client.Order((IClientRequest<CommandAnswer>)request, timeout).ConfigureAwait(false),
         };
 
     private (RaftClient, StrongBox<OwnNode>) NewClient(NodeSetup setup, StrongBox<OwnNode> latest) =>
@@ -184,11 +183,6 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
         // An operator who has set a limit has accepted that size.
         if (settings.MaxStateBytes != DefaultMaxStateBytes.Value && machine is RaftTableMachine tables)
             tables.Engine.SupportedBytes = long.MaxValue;
-        if (settings.HoldsEffects && machine is RaftMachine)
-            system.Log.Warning(
-                "Group {0} runs no effects on {1}, because {2} is on. They stay pending. Unless this is "
-                + "a drill, remove the setting and restart the node", group, settings.Node,
-                settings.IsDrill ? "raft.drill" : "raft.hold-effects");
         if (Driver.ImageCheck.SkipsRestoreOf(machine))
             system.Log.Info(
                 "Group {0} does not check that {1} can restore its snapshots, before they replace the log. Override "

@@ -35,12 +35,6 @@ public sealed record RaftSettings : NodeSettings
     /// <summary>The number of hosts that hold each shard of a set, or 0 without placement.</summary>
     internal int Replicas { get; init; }
 
-    /// <summary>Whether the node leaves all effects pending while it leads.</summary>
-    internal bool HoldsEffects { get; init; }
-
-    /// <summary>Whether it also holds the application's leader services and the scheduled backups.</summary>
-    internal bool IsDrill { get; init; }
-
     /// <summary>The memory that all groups of the process share.</summary>
     internal MemoryAmount Memory { get; init; } = new(MemoryPlans.HeapBytes);
 
@@ -110,8 +104,6 @@ public sealed record RaftSettings : NodeSettings
             SessionIdleLimit = read.Span("session-idle-limit", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
             AskTimeout = read.Span("ask-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
             Backups = BackupSettings.Create(read, raft.GetString("backup.folder", "")),
-            HoldsEffects = read.Switch("hold-effects") || read.Switch("drill"),
-            IsDrill = read.Switch("drill"),
             Warnings = read.Warnings,
         };
     }

@@ -104,7 +104,7 @@ internal static class CommandLine
         ("Manage users", [new UserVerb(), new QuotaVerb()]),
         ("Save and repair", [
             new BackupVerb(), new VerifyVerb(), new RestoreVerb(), new ResetVerb(), new MoveVerb(), new RecoverVerb(),
-            new UndoVerb(),
+            new UndoVerb(), new HoldVerb(),
         ]),
         ("Tools", [new BenchVerb(), new LabVerb(), new ControllerVerb(), new CompletionVerb()]),
         ("In a clone of the source", CloneVerb.All()),

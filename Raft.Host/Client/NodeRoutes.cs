@@ -52,6 +52,7 @@ internal static class NodeRoutes
             (_, ["v1", "version", ..]) => Json(AspNetCore.AdminJson.Bodies.VersionBody),
             (_, ["v1", "bootstrap"]) => Json(AspNetCore.AdminJson.Bodies.BootstrapResult),
             (_, ["v1", "reset"]) => Json(ApiJson.Bodies.ResetBody),
+            (_, ["v1", "hold"]) => Json(AspNetCore.AdminJson.Bodies.HoldBody),
             (_, ["v1", "tables"]) => Json(MachineJson.Bodies.TablesBody),
             (_, ["v1", "indexes" or "fills", ..]) => Json(MachineJson.Bodies.TablesChangedBody),
             ("GET", ["v1", "failures"]) => Json(MachineJson.Bodies.FailuresBody),

@@ -48,6 +48,8 @@ public sealed class FrozenSetSpecs : IAsyncLifetime
             await Raft(1, hosts: 1, "restore", Path.Combine(frozen, $"{shard}.raft"), "--group", shard);
 
         await Start(hosts: 1);
+        foreach (var shard in (int[])[1, 2])
+            await Replica(1, shard)!.Client.ReleaseHold(Wait.Limit);
 
         await AssertEachShardContinues(frozen);
     }

@@ -95,6 +95,7 @@ public sealed class FrozenStockroomSpecs
         });
         await Use(folder, () => new Third(isMailDown: false), maxBytes: null, async node =>
         {
+            await node.ReleaseHold(Wait.Limit);
             var client = node.For<Third>(Wait.Limit);
             Assert.Equal(1, await client.Send(new TableErrands.NoteOnce(InSnapshot)));
             Assert.Equal(2, await client.Send(new TableErrands.NoteOnce(InLog)));

@@ -19,6 +19,7 @@
 #      kubectl wait pod/raft-restore --for=jsonpath='{.status.phase}'=Succeeded --timeout=30m &&
 #        kubectl delete pod raft-restore &&
 #        kubectl scale statefulset raft --replicas 3
+#    When they serve, let their scheduled backups go on with "raft hold --release".
 # 5. Delete the uploaded copy.
 #      kubectl delete persistentvolumeclaim raft-upload
 apiVersion: v1

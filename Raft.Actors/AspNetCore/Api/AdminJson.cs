@@ -14,6 +14,7 @@ namespace Raft.AspNetCore;
 [JsonSerializable(typeof(TransferredBody))]
 [JsonSerializable(typeof(SnapshotBody))]
 [JsonSerializable(typeof(ResetBody))]
+[JsonSerializable(typeof(HoldBody))]
 [JsonSerializable(typeof(Actors.BootstrapResult))]
 [JsonSerializable(typeof(LogBody))]
 [JsonSerializable(typeof(HashBody))]

@@ -49,6 +49,9 @@ internal sealed record SnapshotBody(string Node, long Index);
 /// </summary>
 internal sealed record ResetBody(string Node, long Index);
 
+/// <summary>A group is on hold from an index on, or released.</summary>
+internal sealed record HoldBody(bool OnHold, long Index);
+
 /// <summary>A part of a node's log.</summary>
 internal sealed record LogBody(long FirstIndex, long LastIndex, long CommitIndex, IReadOnlyList<EntryBody> Entries)
 {

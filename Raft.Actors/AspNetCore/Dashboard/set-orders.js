@@ -124,7 +124,7 @@ export class SetOrders {
     if (!confirm([plan.warning, `Restore ${group} from ${file.name}? It loses all writes after that backup.`, facts].filter(Boolean).join("\n\n")))
       return null;
     const answer = await send(false, plan.warning && (plan.history ?? "unknown"));
-    return answer.setAside ? { summary: `${group} is restored up to ${answer.index}. Its former data is in the folder set-aside of each host. ${answer.note ?? ""}` } : answer;
+    return answer.setAside ? { summary: `${group} is restored up to ${answer.index}, and is on hold until raft hold --release. Its former data is in the folder set-aside of each host. ${answer.note ?? ""}` } : answer;
   }
 
   async #backup() {

@@ -35,5 +35,7 @@ internal sealed record AdminRoute(
         new("GET", "/v1/hash", (site, context) => new InspectionApi(site).Hash(context), OnlyLooks: true),
         new("POST", "/v1/snapshot", (site, context) => new InspectionApi(site).Snapshot(context)),
         new("POST", "/v1/reset", (site, context) => new InspectionApi(site).Reset(context)),
+        new("PUT", "/v1/hold", (site, context) => new InspectionApi(site).Hold(context, isOn: true)),
+        new("DELETE", "/v1/hold", (site, context) => new InspectionApi(site).Hold(context, isOn: false)),
     ];
 }

@@ -80,6 +80,16 @@ internal sealed class InspectionApi(AdminSite site)
             : Problems.Of(context, answer));
     }
 
+    public async Task Hold(HttpContext context, bool isOn)
+    {
+        if (await site.Requests.Timeout(context) is not { } timeout)
+            return;
+        var answer = await site.Node.Order(new ChangeHold(isOn), timeout, context.RequestAborted);
+        await (answer is CommandAnswer.Committed done
+            ? Write(context, new HoldBody(isOn, done.Index), AdminJson.Bodies.HoldBody)
+            : Problems.Of(context, answer));
+    }
+
     public async Task Backup(HttpContext context)
     {
         if (await site.Requests.Timeout(context, "consistency", "maxStaleness") is not { } timeout

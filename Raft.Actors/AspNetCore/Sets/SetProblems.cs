@@ -29,6 +29,8 @@ internal static class SetProblems
             (ProblemCode.MemberSilent, _) when isPlaced && places.Exists(member => member.AppliedIndex is not null) => (
                 "Its host answers for other shards, so this node is starting or has stopped. The host's log says why. "
                 + "If only this copy is damaged, set it aside:", $"raft remove {first.Member} --group {shard}"),
+            (ProblemCode.OnHold, _) when same.Count == set.Shards =>
+                (first.Remedy, $"raft hold --release --group {set.Name}"),
             _ when isPlaced => (first.Remedy, first.Command),
             (ProblemCode.MemberSilent, _) when places.Exists(member => member.AppliedIndex is not null) => (
                 "Its host answers for other shards, so this node has probably stopped. The host's log and its ready "

@@ -236,8 +236,8 @@ public sealed class Ledger
     }
 
     /// <summary>
-    /// Applies the new addresses that an operator gave the members offline. A forced recovery uses the same event, with
-    /// a new epoch. That case changes nothing here, because the next log entry carries its members.
+    /// Applies the new addresses or the hold that an operator gave the members offline. A forced recovery uses the same
+    /// event, with a new epoch. That case changes nothing here, because the next log entry carries its members.
     /// </summary>
     private void Move(ClusterConfiguration addresses)
     {
@@ -246,7 +246,7 @@ public sealed class Ledger
         for (var i = 0; i < _configurations.Count; i++)
         {
             var (index, before) = _configurations[i];
-            var moved = Reconfiguration.Move(before, addresses);
+            var moved = Reconfiguration.Move(before, addresses).WithHold(before.IsOnHold || addresses.IsOnHold);
             _configurations[i] = (index, moved);
             if (index > Log.BaseIndex)
                 Log.Replace(Log[index] with { Configuration = moved });

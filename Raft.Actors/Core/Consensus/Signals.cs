@@ -197,6 +197,9 @@ internal sealed record Propose(
     /// rollback to an older version.
     /// </summary>
     public int TrialLevel { get; init; }
+
+    /// <summary>The hold that an entry before this one sets or releases; null to leave it.</summary>
+    public bool? Hold { get; init; }
 }
 
 /// <summary>

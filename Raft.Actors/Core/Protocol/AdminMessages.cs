@@ -38,6 +38,9 @@ public sealed record ChangeMembership(IReadOnlyList<Member> Members, IReadOnlyLi
 /// <param name="To">The next leader, or null for the best voter.</param>
 public sealed record TransferLeadership(NodeId? To) : IClientRequest<CommandAnswer>;
 
+/// <summary>Sets or releases <see cref="ClusterConfiguration.IsOnHold"/>. It can be repeated.</summary>
+internal sealed record ChangeHold(bool IsOn) : IClientRequest<CommandAnswer>;
+
 /// <summary>
 /// Takes a snapshot on this node now. The answer is a <see cref="CommandAnswer"/>. Its index is the last one that the
 /// durable snapshot covers.

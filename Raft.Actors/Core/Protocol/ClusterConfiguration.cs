@@ -119,6 +119,11 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// </summary>
     internal int AwaitedVoters { get; private init; }
 
+    /// <summary>
+    /// Whether the group runs no timer, effect, leader service or scheduled backup: after a restore, or by an order.
+    /// </summary>
+    internal bool IsOnHold { get; private init; }
+
     /// <summary>The voters that become learners at the end of the membership change. Null if there are none.</summary>
     public ImmutableSortedSet<NodeId>? Demoted { get; }
 
@@ -167,21 +172,26 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     }
 
     /// <summary>Returns the same configuration with another epoch.</summary>
-    internal ClusterConfiguration In(long epoch) => With(epoch, Levels, Base, AwaitedVoters);
+    internal ClusterConfiguration In(long epoch) => With(epoch, Levels, Base, AwaitedVoters, IsOnHold);
 
     /// <summary>Returns the same configuration with other feature levels.</summary>
-    internal ClusterConfiguration At(FeatureLevel levels) => With(Epoch, levels, Base, AwaitedVoters);
+    internal ClusterConfiguration At(FeatureLevel levels) => With(Epoch, levels, Base, AwaitedVoters, IsOnHold);
 
     /// <summary>Returns the same configuration with other positions, and another wait for voters.</summary>
     internal ClusterConfiguration From(PositionBase start, int awaitedVoters) =>
-        With(Epoch, Levels, start, awaitedVoters);
+        With(Epoch, Levels, start, awaitedVoters, IsOnHold);
+
+    /// <summary>Returns the same configuration with or without the hold.</summary>
+    internal ClusterConfiguration WithHold(bool isOn) => With(Epoch, Levels, Base, AwaitedVoters, isOn);
 
     /// <summary>Returns these members as the next configuration of a log, which keeps all but its members.</summary>
     internal ClusterConfiguration After(ClusterConfiguration before) => With(
-        before.Epoch, before.Levels, before.Base, Voters.Count * 2 > before.AwaitedVoters ? 0 : before.AwaitedVoters);
+        before.Epoch, before.Levels, before.Base, Voters.Count * 2 > before.AwaitedVoters ? 0 : before.AwaitedVoters,
+        before.IsOnHold);
 
-    private ClusterConfiguration With(long epoch, FeatureLevel levels, PositionBase start, int awaitedVoters) =>
-        (epoch, levels, start, awaitedVoters) == (Epoch, Levels, Base, AwaitedVoters)
+    private ClusterConfiguration With(
+        long epoch, FeatureLevel levels, PositionBase start, int awaitedVoters, bool isOnHold) =>
+        (epoch, levels, start, awaitedVoters, isOnHold) == (Epoch, Levels, Base, AwaitedVoters, IsOnHold)
             ? this
             : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted)
             {
@@ -189,6 +199,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
                 Levels = levels,
                 Base = start,
                 AwaitedVoters = awaitedVoters,
+                IsOnHold = isOnHold,
             };
 
     /// <summary>Computes the epoch after a recovery or a restore.</summary>
@@ -224,7 +235,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <inheritdoc/>
     public bool Equals(ClusterConfiguration? other) =>
         other is not null && Epoch == other.Epoch && Levels == other.Levels
-        && Base == other.Base && AwaitedVoters == other.AwaitedVoters
+        && Base == other.Base && AwaitedVoters == other.AwaitedVoters && IsOnHold == other.IsOnHold
         && Members.Values.SequenceEqual(other.Members.Values) && Voters.SetEquals(other.Voters)
         && Outgoing.SetEquals(other.Outgoing)
         && AreSame(Target, other.Target) && AreSame(Demoted, other.Demoted);

@@ -77,7 +77,7 @@ internal sealed record EntriesAppended(long After, IReadOnlyList<LogEntry> Entri
 /// <summary>
 /// After the loss of a majority, an operator changed the configuration without a majority. A later event appends it.
 /// Entries that only the lost nodes had are lost. If the epoch is the present one, the operator only gave the members
-/// new addresses.
+/// new addresses, or put the group on hold.
 /// </summary>
 /// <param name="Configuration">The new configuration.</param>
 /// <param name="Note">The user and the reason, for the journal.</param>

@@ -86,6 +86,12 @@ internal static class RecoveryEvents
         return new RecoveryForced(Reconfiguration.Move(current, ClusterConfiguration.Of(members)), note);
     }
 
+    /// <summary>Creates the event that puts the group on hold.</summary>
+    /// <exception cref="InvalidDataException">The node has no data.</exception>
+    public static RecoveryForced Hold(Ledger ledger, string note) => ledger.Log.LastIndex > 0
+        ? new RecoveryForced(ledger.Configuration.WithHold(true), note)
+        : throw new InvalidDataException("the node has no data of this group, so there is nothing to put on hold");
+
     /// <summary>The members whose addresses a stopped node has stored.</summary>
     public static List<NodeId> MembersOf(Ledger ledger, HighWaterMark? mark) =>
         [.. ledger.Configuration.Members.Keys.Union(RecoveryPlan.MarkedMembers(mark, ledger)?.Members.Keys ?? [])];

@@ -15,7 +15,8 @@ internal enum RestoreStep
 
 /// <summary>
 /// The restore of a backup on one node: what it refuses, and what it writes in which order. The node starts with
-/// <paramref name="Snapshot"/>: in a new epoch, and without the vote and the log of the node that made the backup.
+/// <paramref name="Snapshot"/>: in a new epoch, and without the vote and the log of the node that made the backup. It
+/// is on hold, because it may be a copy of production, and because its timers and effects may have run since.
 /// </summary>
 internal sealed record RestorePlan(
     string Group, LedgerSnapshot Backup, NewMembers Members, DateTimeOffset Now, Numbering Numbering,
@@ -66,7 +67,7 @@ internal sealed record RestorePlan(
             .Of(next.Members.Select(one => one with { Incarnation = 0, Levels = default }))
             .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
             .At(saved.Levels.And(new(0, FeatureLevel.Jumps)))
-            .From(saved.Base, next.AwaitedVoters);
+            .From(saved.Base, next.AwaitedVoters).WithHold(true);
         var jump = numbering.First(configuration, header.Index, now);
         configuration = configuration.From(saved.Base with { Jump = jump }, next.AwaitedVoters);
         disk = disk with { Configuration = configuration, StartIndex = header.Index, FirstPosition = jump };

@@ -30,11 +30,14 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
 
     private TimeSpan Now => group.Link.Health.Age;
 
+    /// <summary>A set goes on while any shard is released, because the others must not lose their backups.</summary>
+    private bool IsOnHold => destination.Shards.Select(MembersOf).OfType<ClusterConfiguration>().ToList()
+        is [_, ..] known && known.TrueForAll(shard => shard.IsOnHold);
+
     /// <summary>Starts the actor if the node needs one.</summary>
     public static void StartFor(RaftGroup group)
     {
-        if (group.Link.Shard is { Index: > 0 }
-            || (group.Settings.Backups.IsScheduled && Drill.Holds(group, "The schedule for backups")))
+        if (group.Link.Shard is { Index: > 0 })
             return;
         if (group.Settings.Backups.IsScheduled)
             group.System.ActorOf(Props.Create(
@@ -78,6 +81,12 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
     private static BackupSchedule ScheduleOf(RaftGroup group, TimeSpan every, string what) =>
         new(group.Settings.Node, every, what) { Round = BackupSchedule.RoundFor(group.Settings.Backups.Shortest) };
 
+    /// <summary>The configuration of a group or a shard that has data, or null.</summary>
+    private static ClusterConfiguration? MembersOf(RaftGroup? shard) =>
+        shard?.Link.History?.Epoch is not null ? shard.Link.Members
+        : shard?.PlacedShard?.Entry is { History: not 0 } placed ? placed.Members
+        : null;
+
     private void Succeeded(Written written)
     {
         _schedule.Succeeded(Now, _writer.Undeleted);
@@ -95,8 +104,14 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
     private void NextRound()
     {
         Timers.StartSingleTimer(nameof(RoundEnded), RoundEnded.Instance, _schedule.Round);
-        var serves = participants.IsServed;
-        if (serves)
+        var isOnHold = IsOnHold;
+        var serves = participants.IsServed && !isOnHold;
+        if (isOnHold)
+        {
+            _schedule.Rests();
+            _log?.Schedule.Rests();
+        }
+        else if (serves)
         {
             _schedule.Serves(Now);
             _log?.Schedule.Serves(Now);
@@ -106,7 +121,7 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
         _schedule.CanWrite = serves && _knowsFolder && participants.MissingShards().Count == 0;
 
         // A full backup needs all shards, but the log of the others must go on while the first one is down.
-        var other = serves || _log is null ? null : participants.OtherLeader;
+        var other = serves || isOnHold || _log is null ? null : participants.OtherLeader;
         _log?.Schedule.CanWrite = _schedule.CanWrite || other is not null;
         if (serves && _knowsFolder)
             BeginWhatIsDue();

@@ -39,6 +39,9 @@ internal sealed class BackupSchedule(NodeId self, TimeSpan every, string what = 
     /// <summary>The node serves. Before that no backup is missed, because the group may not be founded yet.</summary>
     public void Serves(TimeSpan now) => _servesSince ??= now;
 
+    /// <summary>The group is on hold, so no backup is missed and none is tried again.</summary>
+    public void Rests() => (_servesSince, _failure) = (null, null);
+
     public void BeginRound(TimeSpan now)
     {
         _answers.Clear();

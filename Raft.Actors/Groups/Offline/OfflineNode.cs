@@ -157,8 +157,17 @@ public sealed class OfflineNode(ActorSystem system, string group, RaftSettings s
         Append((ledger, mark) => RecoveryEvents.Move(ledger, members, note, mark), members);
 
     /// <summary>
+    /// Puts the group on hold before its node starts: see <see cref="RaftClient.Hold"/>. Do this on all nodes, because
+    /// it takes effect on the one that leads.
+    /// </summary>
+    /// <param name="note">Who does this and why. The node records it in its journal.</param>
+    /// <exception cref="InvalidDataException">The journal is damaged or empty.</exception>
+    public Task<JournalReport> Hold(string note) => Append((ledger, _) => RecoveryEvents.Hold(ledger, note), moved: []);
+
+    /// <summary>
     /// Restores a backup into this node's empty data folder. Start the other members with empty folders: the group
-    /// serves when a majority of them has joined. Indexes continue from the clock, so they never repeat.
+    /// serves when a majority of them has joined. Indexes continue from the clock, so they never repeat. The group is
+    /// on hold until <see cref="RaftClient.ReleaseHold"/>.
     /// </summary>
     /// <param name="backup">The backup.</param>
     /// <param name="alone">Whether the node becomes a group of one, which serves at once.</param>

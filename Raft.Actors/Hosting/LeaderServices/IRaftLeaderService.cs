@@ -12,11 +12,13 @@ public interface IRaftLeaderService
     /// would do harm, use <see cref="RaftLeaderContext.FencingToken"/>.
     /// </remarks>
     /// <param name="leader">The group or the shard that this process leads.</param>
-    /// <param name="cancel">Is cancelled when the node loses its leadership, and when the host begins to stop.</param>
+    /// <param name="cancel">
+    /// Is cancelled when the node loses its leadership, when the group is put on hold, and when the host stops.
+    /// </param>
     Task Run(RaftLeaderContext leader, CancellationToken cancel);
 }
 
-/// <summary>A service of the library that writes only to its own group, and so runs in a drill too.</summary>
+/// <summary>A service of the library that writes only to its own group, and so runs on hold too.</summary>
 internal interface IInternalLeaderService : IRaftLeaderService;
 
 /// <summary>What an <see cref="IRaftLeaderService"/> leads.</summary>

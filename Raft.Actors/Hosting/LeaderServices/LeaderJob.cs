@@ -22,9 +22,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
     public bool IsInternal { get; init; }
 
     /// <summary>Ends when the token is cancelled or the node stops, and the last run has ended.</summary>
-    public Task Run(CancellationToken stop) => !IsInternal && Drill.Holds(group, $"The leader's service {name}")
-        ? Task.WhenAny(group.Stopped.WaitAsync(stop))
-        : group.Leadership.RunOnThisNode(Lead, stop);
+    public Task Run(CancellationToken stop) => group.Leadership.RunOnThisNode(Lead, runsOnHold: IsInternal, stop);
 
     private async Task Lead(CancellationToken lost)
     {

@@ -15,18 +15,23 @@ internal sealed class LeaderWork(
     Leadership node, RoleView role, TimeProvider time, ILoggingAdapter log, CancellationToken ended)
 {
     /// <summary>Returns true when the work has ended by itself, and false after a stop.</summary>
-    public async Task<bool> Run(Func<CancellationToken, Task> work, CancellationToken stop)
+    /// <param name="work">The work.</param>
+    /// <param name="runsOnHold">Whether it also runs while the group is on hold.</param>
+    /// <param name="stop">Ends it.</param>
+    public async Task<bool> Run(Func<CancellationToken, Task> work, bool runsOnHold, CancellationToken stop)
     {
         try
         {
             while (await node.WaitUntilLeader(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(false))
             {
-                var (lost, leading) = (new CancellationTokenSource(), role.Leading);
+                var (leading, waits) = runsOnHold ? (role.Leading, false) : role.Working;
+                var lost = new CancellationTokenSource();
                 if (leading.IsCancellationRequested)
                     continue;
                 using var stopped = stop.UnsafeRegister(_ => Cancel(lost), null);
                 using var deposed = leading.UnsafeRegister(_ => Cancel(lost), null);
-                if (await IsDone(work(lost.Token), lost.Token).ConfigureAwait(false))
+                var run = waits ? new TaskCompletionSource().Task.WaitAsync(lost.Token) : work(lost.Token);
+                if (await IsDone(run, lost.Token).ConfigureAwait(false))
                     return true;
             }
         }

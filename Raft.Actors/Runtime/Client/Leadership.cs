@@ -97,7 +97,8 @@ public sealed class Leadership
     /// <summary>
     /// Runs some work while this node is the leader. If the node loses its leadership, the work is cancelled. If it
     /// becomes the leader again, the work starts again. An isolated leader notices a new leader only after an election
-    /// timeout, so work that must never run twice at the same time also needs a lock.
+    /// timeout, so work that must never run twice at the same time also needs a lock. The work does not run while the
+    /// group is on hold: see <see cref="RaftClient.Hold"/>.
     /// </summary>
     /// <param name="work">
     /// The work. Its token is cancelled when the node loses its leadership, also while the thread pool is blocked.
@@ -112,7 +113,8 @@ public sealed class Leadership
     {
         try
         {
-            for (var node = this; node is not null && !await node.RunOnThisNode(work, stop).ConfigureAwait(false);)
+            for (var node = this;
+                node is not null && !await node.RunOnThisNode(work, runsOnHold: false, stop).ConfigureAwait(false);)
                 node = node.Next is { } next ? await next(stop).ConfigureAwait(false) : null;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -121,8 +123,8 @@ public sealed class Leadership
     }
 
     /// <summary>The part of <see cref="RunWhileLeader"/> for one node. Returns whether the work has ended.</summary>
-    internal Task<bool> RunOnThisNode(Func<CancellationToken, Task> work, CancellationToken stop) =>
-        new LeaderWork(this, _role, _time, _log, _ended).Run(work, stop);
+    internal Task<bool> RunOnThisNode(Func<CancellationToken, Task> work, bool runsOnHold, CancellationToken stop) =>
+        new LeaderWork(this, _role, _time, _log, _ended).Run(work, runsOnHold, stop);
 
     /// <summary>Waits until this node is the leader.</summary>
     /// <param name="timeout">The time limit.</param>

@@ -96,7 +96,7 @@ internal enum Reach
     /// <summary>None.</summary>
     OwnNode,
 
-    /// <summary>Commands, and the queries that must see all of them. Any member gives these the same answer.</summary>
+    /// <summary>Commands, holds, and queries that must see all commands. Any member gives the same answer.</summary>
     Group,
 
     /// <summary>Also barriers, stale reads and the requests about one node, for a caller to whom any will do.</summary>
@@ -109,7 +109,7 @@ internal static class Reaches
     /// <summary>Whether a request may go to another member.</summary>
     public static bool Covers(this Reach reach, IClientRequest request) => reach switch
     {
-        Reach.Group => request is ClientCommand or OpenSession
+        Reach.Group => request is ClientCommand or OpenSession or ChangeHold
             or ClientRead { Consistency: not ReadConsistency.Stale, Query.IsEmpty: false },
         _ => reach == Reach.AnyMember,
     };

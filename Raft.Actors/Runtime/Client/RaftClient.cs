@@ -212,6 +212,17 @@ public sealed class RaftClient : IDisposable
     public Task<CommandAnswer> TransferLeadership(NodeId? to, TimeSpan timeout, CancellationToken cancel = default) =>
         Submit(new TransferLeadership(to), timeout, cancel);
 
+    /// <summary>
+    /// Puts the group on hold, as a restore does. Until <see cref="ReleaseHold"/>, it runs no timer, effect, leader
+    /// service or scheduled backup. Effects and services that are running are cancelled. Commands and queries go on.
+    /// </summary>
+    public Task<CommandAnswer> Hold(TimeSpan timeout, CancellationToken cancel = default) =>
+        Submit(new ChangeHold(IsOn: true), timeout, cancel);
+
+    /// <summary>Ends the hold of a restore or of <see cref="Hold"/>. Without one it changes nothing.</summary>
+    public Task<CommandAnswer> ReleaseHold(TimeSpan timeout, CancellationToken cancel = default) =>
+        Submit(new ChangeHold(IsOn: false), timeout, cancel);
+
     /// <summary>Takes a snapshot on this process's node now.</summary>
     public Task<CommandAnswer> TakeSnapshot(TimeSpan timeout, CancellationToken cancel = default) =>
         Submit(Protocol.TakeSnapshot.Instance, timeout, cancel);

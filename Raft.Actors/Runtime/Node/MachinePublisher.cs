@@ -25,7 +25,7 @@ internal sealed class MachinePublisher(
     private readonly ILoggingAdapter _log = actor.GetLogger();
     private readonly LogThrottle _throttle = new(setup.Clock);
     private int? _restores;                     // null while the feed has no state
-    private (IActorRef Actor, Role Leader)? _runner;
+    private (IActorRef Actor, Role Leader, bool IsOnHold)? _runner;
     private PendingWork _told = PendingWork.Empty;
     private HandlerHost? _class;                // the one that the feeds and the runner know
     private Func<Type, Func<object, object>?>? _viewFor;
@@ -150,14 +150,16 @@ internal sealed class MachinePublisher(
 
     private void UpdateRunner()
     {
-        var leader = node.WorkingLeader;
+        var (leader, isOnHold) = (node.WorkingLeader, node.Ledger.Configuration.IsOnHold);
         if (leader is not null)
             FollowVersion();
-        if (_runner?.Leader != leader)
+        if (_runner is { } running && (running.Leader != leader || running.IsOnHold != isOnHold))
             StopRunner();
         if (leader is null || Machine.Applied.PendingWork.HasWorkOf(_told))
             return;
-        _runner ??= (actor.ActorOf(setup.Services!.Runner(Machine.Handlers, Machine.Attempts = new())), leader);
+        _runner ??= (
+            actor.ActorOf(setup.Services!.Runner(Machine.Handlers, Machine.Attempts = new() { IsHeld = isOnHold })),
+            leader, isOnHold);
         _runner.Value.Actor.Tell(new PendingWorkChanged(_told = Machine.Applied.PendingWork));
     }
 

@@ -43,7 +43,7 @@ internal sealed class NodeHealth(TimeProvider time)
         set => _snapshotProblem = value;
     }
 
-    /// <summary>On the leader: the effects that fail or are held, or null.</summary>
+    /// <summary>On the leader: the effects that fail, or null.</summary>
     public Symptom? Effects
     {
         get => _effects;

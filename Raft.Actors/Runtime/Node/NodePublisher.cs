@@ -105,6 +105,16 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
             (_link.Health.ServedBy, _link.Health.HasCaughtUp) = (null, true);
     }
 
+    private void LogHold(bool isOn)
+    {
+        if (isOn)
+            actor.System.Log.Warning(
+                "Group {0} is on hold, and runs no timer, effect, leader service or scheduled backup. Unless this is a "
+                + "drill, release it with raft hold --release", setup.Group);
+        else
+            actor.System.Log.Info("Group {0} is released from its hold", setup.Group);
+    }
+
     private void Publish()
     {
         var replica = _driver.Role.Replica;
@@ -121,6 +131,8 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
         if (hasNewMembers)
         {
             _link.Members = _members = replica.Ledger.Configuration;
+            if (_link.Role.ShowHold(_members.IsOnHold))
+                LogHold(_members.IsOnHold);
             _events.Publish(new ConfigurationChanged(setup.Group, replica.Self, _members));
         }
 

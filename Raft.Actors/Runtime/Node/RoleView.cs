@@ -9,6 +9,8 @@ internal sealed class RoleView
 {
     private volatile LeadershipChanged? _now;
     private volatile CancellationTokenSource? _leading;
+    private volatile Period? _period;
+    private bool _isOnHold;
 
     /// <summary>The role after the last turn, or null before the first.</summary>
     public LeadershipChanged? Now => _now;
@@ -20,10 +22,27 @@ internal sealed class RoleView
     /// </summary>
     public CancellationToken Leading => _leading?.Token ?? new CancellationToken(canceled: true);
 
+    /// <summary>The same token, which a change of the hold cancels too; and that hold.</summary>
+    public (CancellationToken Lasts, bool IsOnHold) Working =>
+        _period is var (source, isOnHold) ? (source.Token, isOnHold) : (new CancellationToken(canceled: true), false);
+
+    /// <summary>Returns whether the hold has changed.</summary>
+    public bool ShowHold(bool isOn)
+    {
+        if (isOn == _isOnHold)
+            return false;
+        _isOnHold = isOn;
+        BeginPeriod();
+        return true;
+    }
+
     public void Show(LeadershipChanged now)
     {
+        var before = _leading;
         var ended = now.Role == NodeRole.Leader && now.Term == _now?.Term ? null : _leading;
         _leading = now.Role != NodeRole.Leader ? null : (ended is null ? _leading : null) ?? new();
+        if (_leading != before)
+            BeginPeriod();
         _now = now;
         ended?.Cancel();
     }
@@ -34,4 +53,13 @@ internal sealed class RoleView
         if (_now is { } last)
             Show(last with { Role = NodeRole.Follower, Leader = null });
     }
+
+    private void BeginPeriod()
+    {
+        var ended = _period;
+        _period = _leading is null ? null : new(new(), _isOnHold);
+        ended?.Source.Cancel();
+    }
+
+    private sealed record Period(CancellationTokenSource Source, bool IsOnHold);
 }

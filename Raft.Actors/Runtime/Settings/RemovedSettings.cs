@@ -8,6 +8,7 @@ namespace Raft.Actors.Configuration;
 internal static class RemovedSettings
 {
     private const string Threads = "the plug-ins have threads of their own";
+    private const string Hold = "restored data is on hold by itself, and raft hold puts other data on hold";
     private const string Tables = "a node finds its tables under any name";
 
     // The keys are below raft. Each can also be a section.
@@ -20,6 +21,8 @@ internal static class RemovedSettings
         ("strict-readiness", "a host is always unready while its release cannot run one of its shards"),
         ("journal-dispatcher.throughput", Threads),
         ("journal-dispatcher.dedicated-thread-pool", Threads),
+        ("drill", Hold),
+        ("hold-effects", Hold),
         ("journal.table-name", Tables),
         ("journal.metadata-table-name", Tables),
         ("snapshots.table-name", Tables),

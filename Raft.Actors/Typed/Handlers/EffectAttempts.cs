@@ -30,8 +30,8 @@ internal sealed class EffectAttempts
     /// <summary>The clock by which pauses end.</summary>
     public Func<long> NowMs { get; set; } = () => 0;
 
-    /// <summary>Whether <c>raft.hold-effects</c> prevents all attempts.</summary>
-    public bool IsHeld { get; set; }
+    /// <summary>Whether the group is on hold, which prevents all attempts.</summary>
+    public bool IsHeld { get; init; }
 
     public static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [ProgressMark or FailingMark, ..];
 

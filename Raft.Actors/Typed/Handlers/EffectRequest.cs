@@ -33,7 +33,7 @@ internal static class EffectRequest
         var (id, isRetry) = (order.Effect, order.Cause == EntryCause.Tick);
         var obstacle = !work.Has(id) ? HasEnded
             : !isRetry || attempts is null ? null
-            : attempts.IsHeld ? "raft.drill or raft.hold-effects is on"
+            : attempts.IsHeld ? "the group is on hold"
             : attempts.IsRunning(id) ? IsRunning : null;
         var verb = isRetry ? "retry" : "give up";
         return obstacle is null ? order : new MachineEntry(EntryCause.Client, TypedBytes.Failure(

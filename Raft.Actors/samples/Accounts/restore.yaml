@@ -26,6 +26,8 @@
 #      kubectl wait pod/accounts-restore --for=jsonpath='{.status.phase}'=Succeeded --timeout=30m &&
 #        kubectl delete pod accounts-restore &&
 #        kubectl scale statefulset accounts --replicas 3
+# 5. Restored data runs no timers, effects or scheduled backups. When the nodes serve, release each group.
+#      raft hold --release --group NAME
 apiVersion: v1
 kind: Pod
 metadata:

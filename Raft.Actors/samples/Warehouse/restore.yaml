@@ -27,6 +27,8 @@
 #      kubectl wait pod/warehouse-restore --for=jsonpath='{.status.phase}'=Succeeded --timeout=30m &&
 #        kubectl delete pod warehouse-restore &&
 #        kubectl scale statefulset warehouse --replicas 3
+# 5. Restored data runs no timers, effects or scheduled backups. When the nodes serve, release it.
+#      raft hold --release --group inventory
 apiVersion: v1
 kind: Pod
 metadata:

@@ -8,11 +8,6 @@ namespace Raft.Host.Cli;
 /// <summary>Judges whether an application's node can open a backup, as far as that shows without its code.</summary>
 internal static class BackupFit
 {
-    /// <summary>The advice for the backup of an application, which may act on the world.</summary>
-    public const string Drill = "a restored node runs the application's effects, leader services and scheduled "
-        + "backups. In a drill, start it with --raft:drill=true (raft.drill = on in HOCON), or it repeats production's "
-        + "payments and fences out its jobs";
-
     /// <summary>Why the node certainly cannot open the backup, or null. It prints what it cannot know.</summary>
     /// <exception cref="InvalidDataException">
     /// The backup names another group. An application would start empty beside a misspelt group, or with another
@@ -39,7 +34,6 @@ internal static class BackupFit
                 + "this with --set");
         Verb.WriteError(
             line, "only the application can check that it can read this state: watch the node's first start");
-        Verb.WriteError(line, Drill);
         return null;
     }
 }

@@ -273,9 +273,13 @@ internal sealed class RestoreVerb : Verb
             : $"{report.Node.Name} {(isDry ? "would hold" : "holds")} {what}, for a cluster of "
                 + OfflineOptions.Describe(members));
         if (isDry)
+        {
             WriteError(line, "nothing was changed (--dry-run)");
-        else
-            OfflineOptions.PrintNextSteps(line, report.Node, members);
+            return ExitCode.Done;
+        }
+
+        WriteError(line, OnlineRestore.HoldOf(report.Node.Store is null ? report.Node.Group : null));
+        OfflineOptions.PrintNextSteps(line, report.Node, members);
         return ExitCode.Done;
     }
 }

@@ -89,7 +89,6 @@ internal sealed class VerifyVerb : Verb
         foreach (var part in line.GetValue(_json) ? [] : set.Parts)
             WriteError(line, $"{part.Shard.Group} is {BackupOrigin.Of(part.Record)}");
         WriteError(line, OnlyChecksums);
-        WriteError(line, BackupFit.Drill);
         return Task.FromResult(ExitCode.Done);
     }
 
@@ -104,7 +103,6 @@ internal sealed class VerifyVerb : Verb
             ["bytes"] = backup.Image.Length,
         });
         WriteError(line, OnlyChecksums);
-        WriteError(line, BackupFit.Drill);
         return Task.FromResult(ExitCode.Done);
     }
 

@@ -126,6 +126,12 @@ internal sealed class OnlineRestore
         $"--nodes restores one shard while the others serve, so name it, as in --group {set ?? "bank"}-1. To restore "
         + "anything else, stop its nodes, and use --config in place of --nodes";
 
+    /// <summary>The last step of any restore.</summary>
+    /// <param name="group">The group, shard or set; null for the store.</param>
+    public static string HoldOf(string? group) =>
+        "the restored data is on hold, and runs no timer, effect, leader service or scheduled backup. Unless this is a "
+        + $"drill, release it when it serves: raft hold --release{(group is null ? "" : $" --group {group}")}";
+
     private static int Fail(ParseResult line, HttpAnswer answer)
     {
         Verb.WriteError(line, (answer.Problem.Outcome == "unknown" ? "outcome unknown: " : "") + answer.Problem.Detail);
@@ -141,8 +147,7 @@ internal sealed class OnlineRestore
             ? Encoding.UTF8.GetString(answer.Body)
             : $"{done.Name} {(done.SetAside is null ? "would hold" : "holds")} everything up to {done.Index}, on "
                 + string.Join(", ", done.Members));
-        if (done.SetAside is null)
-            Verb.WriteError(line, "nothing was changed (--dry-run)");
+        Verb.WriteError(line, done.SetAside is null ? "nothing was changed (--dry-run)" : HoldOf(done.Name));
         foreach (var (node, folder) in done.SetAside ?? new Dictionary<string, string>())
             Verb.WriteError(line, $"the former data of {node} is in {folder}. Delete it when you no longer need it");
         return ExitCode.Done;
@@ -163,7 +168,7 @@ internal sealed class OnlineRestore
         Verb.WriteError(line, Terminal.Alarm(
             error,
             $"the restore stops {plan.Name} on all its members, takes it back to index {plan.Index}, and discards "
-            + $"{discarded}. The timers and effects that were pending in the backup run again"));
+            + $"{discarded}. The timers and effects that were pending in the backup run again after its release"));
         if (plan.Note is { } note)
             Verb.WriteError(line, note);
     }

@@ -35,6 +35,8 @@ public sealed class EmptyReplicaSpecs
         // Now another shard names the second host.
         await bank.Online(0, "add", "n1", bank.AddressOf(1), "--learner", "--group", "bank-1");
         Assert.Equal(5, await bank.Balance(1));
+        foreach (var shard in bank.Groups(0))
+            await shard.Client.ReleaseHold(Wait.Limit);
         await Wait.For(
             "the first host alone finds all shards", () => bank.Raft("status"),
             status => status.Error.Contains("3 of 3 shards have a leader, and none has a problem"));

@@ -93,7 +93,9 @@ public sealed class GroupCommandSpecs
         Assert.Contains($"a valid backup of the embedded group {shop.Name}", verified.Output, StringComparison.Ordinal);
         Assert.Contains($"of the group {shop.Name}, and not of order", misspelt.Error, StringComparison.Ordinal);
         Assert.True(restored.Code == 0, restored.Error);
-        Assert.All([verified, restored], done => Assert.Contains("raft.drill", done.Error, StringComparison.Ordinal));
+        Assert.Contains($"raft hold --release --group {shop.Name}", restored.Error, StringComparison.Ordinal);
+        Assert.Contains("[on-hold]", (await shop.Raft(0, "status")).Error, StringComparison.Ordinal);
+        Assert.Equal($"{shop.Name} is released\n", (await shop.Raft(0, "hold", "--release")).Output);
         var items = (await shop.Json(isJournal ? "/v1/journal/ids" : "/v1/state?path=/ById"))["items"]!.AsArray();
         Assert.Equal("ana", $"{Assert.Single(items)![isJournal ? "id" : "key"]}");
     }

@@ -33,6 +33,8 @@ public sealed class OneShardRestoreSpecs
         var done = JsonNode.Parse((await bank.Online(0, restore)).Output)!;
 
         Assert.Equal((long[])[105, 5, 105], await bank.Balances(host: 2));
+        Assert.Equal([false, true, false], bank.Groups(0).Select(shard => shard.Link.Members!.IsOnHold));
+        await bank.Online(0, "hold", "--release", "--group", "bank-2");
         await bank.Settled(0, 1, 2);
         Assert.Empty(DisksOf(bank).Intersect(before));
         Assert.Same(others, bank.Groups(2)[0]);

@@ -28,6 +28,7 @@ public sealed class SetRecoverySpecs
         Assert.Contains("is for bank-2", (await bank.Offline(0, "restore", bank.File, "--group", "bank")).Error);
         Assert.Contains("is not empty", (await bank.Offline(2, "restore", bank.File, "--group", "bank")).Error);
         await bank.Start(0);
+        await bank.Online(0, "hold", "--release", "--group", "bank");
         await bank.Settled(0, 1, 2);
         Assert.Equal((long[])[5, 5, 5], await bank.Balances(host: 2));
     }

@@ -68,7 +68,7 @@ internal static class Faults
         ProblemCode.DiskLow => SettingFaults.SmallDisk(ward),
         ProblemCode.SnapshotsFailing => BreakSnapshots(ward),
         ProblemCode.EffectsFailing => BreakEffects(ward),
-        ProblemCode.EffectsHeld => HoldEffects(ward),
+        ProblemCode.OnHold => Hold(ward),
         ProblemCode.EffectsUnrecorded => DelaySnapshotOfOldCommands(ward),
         ProblemCode.FailuresUnhandled => DropTimer(ward),
         ProblemCode.ServiceFailing => WorkFaults.BreakService(ward),
@@ -342,11 +342,11 @@ internal static class Faults
         return new(ward.Leader, null, _ => isBroken = false);
     }
 
-    private static Fault HoldEffects(Ward ward)
+    private static Fault Hold(Ward ward)
     {
-        var node = ward.Start(nodes: 1, hocon: "raft.hold-effects = on", machine: _ => new Diary());
-        ward.Cluster.Send(new Diary.Post("invoice"));
-        return new(node, null, _ => ward.Restart(node, settings => settings with { HoldsEffects = false }));
+        var leader = ward.Start();
+        ward.Cluster.Wait(leader.Group().Client.Hold(Ward.Limit));
+        return new(leader, null, problem => ward.Type(problem.Command!));
     }
 
     private static Fault DelaySnapshotOfOldCommands(Ward ward)

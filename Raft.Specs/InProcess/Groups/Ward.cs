@@ -95,6 +95,9 @@ internal sealed class Ward(string group) : IDisposable
             "remove" => members.Remove(Named(line), Limit),
             "reset" => Cluster.Nodes.Single(node => node.Name == Named(line).Value).Group().Client
                 .Order(new ResetState(Named(line)), Limit),
+            "hold" => line.GetValue<bool>("--release")
+                ? Leader.Group().Client.ReleaseHold(Limit)
+                : Leader.Group().Client.Hold(Limit),
             "snapshot" => Leader.Group().Client.TakeSnapshot(Limit),
             "failures" => Leader.Group().Client.Execute(AdminRequests.Dismiss("ana", long.MaxValue), Limit),
             "clock" => Leader.Group().Client.Execute(AdminRequests.ResetTime("ana"), Limit),

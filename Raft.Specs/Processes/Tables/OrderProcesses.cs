@@ -85,6 +85,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
         Assert.True(restored.Code == 0, $"{restored}");
         foreach (var node in All)
             await Start(node, release);
+        await Operate("hold", "--release");
         await UnderLoad(AllAreHealthy);
     }
 

@@ -27,7 +27,7 @@ internal static class GroupBootstrap
             Kind = EntryKind.Configuration,
             ClockMs = ledger.ClockMs,
             Configuration = ClusterConfiguration.Create(known, [self], target: target)
-                .In(epoch).At(ledger.Configuration.Levels),
+                .In(epoch).At(ledger.Configuration.Levels).WithHold(ledger.Configuration.IsOnHold),
         };
 
         // With priority 0 it would never start an election, and no other node can.

@@ -77,6 +77,9 @@ internal sealed class HistoryIdentity(Replica replica, long random)
     /// After a restore, it makes the positions jump ahead, so that clients never see a number twice. Nodes that were
     /// restored separately have chosen different jumps, and the one that is committed wins.
     /// </para>
+    /// <para>
+    /// It repeats a hold, because one that was set on stopped nodes is in no entry yet.
+    /// </para>
     /// </summary>
     public LogEntry FirstEntry(LogEntry noOp)
     {
@@ -85,7 +88,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         var first = (isFirst ? NewId() : Missing()) is { } id ? noOp.Proposing(id) : noOp;
         var (members, jump) = (Ledger.Configuration, Ledger.Configuration.Base.Jump);
         if (!isFirst && jump == 0)
-            return first;
+            return members.IsOnHold ? first with { Configuration = members } : first;
         members = members.At(members.Levels.And(replica.Levels.OfNewHistory));
         var start = new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index)));
         return first with { Configuration = jump == 0 ? members : members.From(start, members.AwaitedVoters) };

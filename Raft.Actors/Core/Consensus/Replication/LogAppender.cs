@@ -23,7 +23,7 @@ internal sealed class LogAppender(
     /// <summary>
     /// Accepts a command if all members can apply it. If it needs a higher feature level than the log has, an entry
     /// that raises the level is appended first. An older version stops at that entry, and so never misapplies the
-    /// command.
+    /// command. The same entry changes the hold.
     /// </summary>
     public void OnPropose(Propose propose, Turn turn)
     {
@@ -31,12 +31,13 @@ internal sealed class LogAppender(
         var level = replica.Levels.IfKnown(new(propose.WantedLevel, 0), isNew)
             .And(propose.Kind == EntryKind.Command ? replica.Levels.Floor : default)
             .And(new(propose.Level, propose.LibraryLevel)).And(replica.Levels.OfLog);
+        var reconfigures = replica.Levels.MustRaise(level) || propose.Hold is not null;
         if (replica.Levels.Refuse(level.And(new(propose.TrialLevel, 0)), isNew) is { } refusal)
             turn.Answer(propose.Ticket, refusal);
-        else if (replica.Levels.MustRaise(level) && !change.IsCommitted)
+        else if (reconfigures && !change.IsCommitted)
             turn.Answer(propose.Ticket, new CommandAnswer.NotCommitted("the last configuration is not committed yet"));
-        else if (proposals.Add(propose, transfer.IsInProgress, turn) && replica.Levels.MustRaise(level))
-            AppendLevel(level, turn);
+        else if (proposals.Add(propose, transfer.IsInProgress, turn) && reconfigures)
+            AppendLevel(level, turn, propose.Hold);
     }
 
     public void OnRaiseLevel(FeatureLevel level, Turn turn)
@@ -80,12 +81,15 @@ internal sealed class LogAppender(
         proposals.Appended(Ledger.Log.LastIndex, turn.Now);
     }
 
-    private void AppendLevel(FeatureLevel level, Turn turn)
+    private void AppendLevel(FeatureLevel level, Turn turn, bool? hold = null)
     {
-        var raised = Ledger.Configuration.At(replica.Levels.WithClass(level));
-        var kind = level.Library > 0 ? EntryKind.LibraryLevel : EntryKind.Level;
-        Append([clock.NewEntry(kind, turn.Now, raised)], turn);
-        turn.Note(new Decision.LevelRaised(Ledger.Log.LastIndex, level));
+        var isRaised = hold is null || replica.Levels.MustRaise(level);
+        var next = Ledger.Configuration.At(replica.Levels.WithClass(level))
+            .WithHold(hold ?? Ledger.Configuration.IsOnHold);
+        var kind = !isRaised ? EntryKind.Configuration : level.Library > 0 ? EntryKind.LibraryLevel : EntryKind.Level;
+        Append([clock.NewEntry(kind, turn.Now, next)], turn);
+        if (isRaised)
+            turn.Note(new Decision.LevelRaised(Ledger.Log.LastIndex, level));
         replication.SendEntries(turn);
     }
 

@@ -34,7 +34,7 @@ internal sealed class DueTimers(INodeState node) : ICaller
     {
         DueAt = TimeSpan.MaxValue;
         if (_unanswered > 0 || node.Abilities.PendingWork is not { } work || node.WorkingLeader is not { } leader
-            || !work.HasTimers)
+            || !work.HasTimers || node.Ledger.Configuration.IsOnHold)
             return;
         var clockMs = leader.ClockMs(node.Now);
         var dueMs = Math.Min(
@@ -52,7 +52,7 @@ internal sealed class DueTimers(INodeState node) : ICaller
         if (node.Now < DueAt)
             return;
         DueAt = TimeSpan.MaxValue;
-        if (node.WorkingLeader is not { } leader)
+        if (node.WorkingLeader is not { } leader || node.Ledger.Configuration.IsOnHold)
             return;
         var (work, clockMs) = (node.Abilities.PendingWork!, leader.ClockMs(node.Now));
         // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.

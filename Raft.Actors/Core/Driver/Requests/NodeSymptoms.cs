@@ -15,7 +15,13 @@ internal static class NodeSymptoms
         .Concat(node.HasState && node.Abilities.PendingWork?.Failures is { Count: > 0 } failures
             ? [Unhandled(failures)]
             : [])
-        .Concat(node.Succession is { WouldReplayUnrecorded: true } ? [WithoutSnapshot(node.Settings.Node)] : []);
+        .Concat(node.Succession is { WouldReplayUnrecorded: true } ? [WithoutSnapshot(node.Settings.Node)] : [])
+        .Concat(node.Ledger.Configuration.IsOnHold ? [OnHold] : []);
+
+    private static Symptom OnHold => new(
+        ProblemCode.OnHold, null,
+        "The group is on hold after a restore or an order, so it runs no timer, effect, leader service or scheduled "
+        + "backup.");
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {

@@ -50,6 +50,8 @@ internal sealed class RequestServer(
         else if (!restorer.IsBusy && LevelForLeader(call.Request) is not FeatureLevels.Unreadable and var needed
             && needed > Replica.Levels.Of(leader).Machine)
             requests.Answer(caller, NeedsUpgrade(needed));      // an old leader does not check it
+        else if (call.Request is ChangeHold && Replica.Levels.Of(leader).Library < FeatureLevel.SafeDefaults)
+            requests.Answer(caller, CommandAnswer.NeedsUpgrade.Of(leader));
         else
             effects.Forward(leader, call with { IsForwarded = true, History = Replica.History.Name }, caller);
         return null;
@@ -134,7 +136,7 @@ internal sealed class RequestServer(
         switch (call.Request)
         {
             case ClientCommand or OpenSession or ChangeMembership or TransferLeadership or ReadLog or GetStateHash
-                when call.Rights != 0 && !node.Abilities.HasRights(call.Rights):
+                or ChangeHold when call.Rights != 0 && !node.Abilities.HasRights(call.Rights):
                 requests.Answer(caller, RightsChanged.Instance);
                 break;
             case ClientCommand command when node.Succession is { } versions
@@ -153,6 +155,12 @@ internal sealed class RequestServer(
             case TransferLeadership { To: null } when Replica.IsLeaving:
                 return new StartTransfer(Admit(call, caller), null, "it stops");
             case TransferLeadership order: return new StartTransfer(Admit(call, caller), order.To);
+            case ChangeHold hold:
+                var level = hold.IsOn ? FeatureLevel.SafeDefaults : 0;
+                return new Propose(Admit(call, caller), EntryKind.NoOp, default, LibraryLevel: level)
+                {
+                    Hold = hold.IsOn,
+                };
             case TakeSnapshot: snapshots.TakeFor(caller, wantsImage: false); break;
             case FreeSpace: snapshots.FreeFor(caller); break;
             case GetBackup: snapshots.TakeFor(caller, wantsImage: true); break;

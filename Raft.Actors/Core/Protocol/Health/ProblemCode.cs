@@ -54,7 +54,7 @@ internal enum ProblemCode
     FillFailing,
     TimersBlocked,
     EffectsFailing,
-    EffectsHeld,
+    OnHold,
     EffectsUnrecorded,
     FailuresUnhandled,
     ServiceFailing,

@@ -170,8 +170,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),
-        ProblemCode.EffectsHeld => (
-            "That is right for a drill. In production, restart the nodes without that setting.", null),
+        ProblemCode.OnHold => (
+            "That is right for a drill. In production, first see to pending work that has run since the backup. Then:",
+            "hold --release"),
         ProblemCode.EffectsUnrecorded => (
             "Finish the upgrade of the library. Until then, deploy no release that changes a command's effects.", null),
         ProblemCode.FailuresUnhandled => (

@@ -8,6 +8,7 @@ internal static class AdminCodec
         Format.Message<ChangeMembership>("MC", Write, ReadChange),
         Format.Message<TransferLeadership>(
             "MH", (to, order) => WriteNode(to, order.To), from => new TransferLeadership(ReadNode(from))),
+        Format.Message<ChangeHold>("MO", (to, order) => to.Numbers(order.IsOn ? 1 : 0), ReadHold),
         Format.Message<TakeSnapshot>("MS", (_, _) => { }, _ => TakeSnapshot.Instance),
         Format.Message<ResetState>(
             "MR", (to, order) => WriteNode(to, order.Node),
@@ -61,6 +62,13 @@ internal static class AdminCodec
             ExpectedConfiguration = configuration,
             ChangedNode = node,
         };
+    }
+
+    private static ChangeHold ReadHold(WireReader from)
+    {
+        Span<long> numbers = stackalloc long[2];
+        from.Numbers(numbers);
+        return new ChangeHold(numbers[1] != 0);
     }
 
     private static void WriteNode(WireWriter to, NodeId? node)

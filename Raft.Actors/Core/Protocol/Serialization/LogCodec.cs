@@ -92,6 +92,7 @@ internal static class LogCodec
         to.Number(42, configuration.AwaitedVoters);
         to.Number(43, configuration.Base.Jump);
         to.Number(44, configuration.Levels.Class);
+        to.Number(45, configuration.IsOnHold ? 1 : 0);
         to.Close(start);
     }
 
@@ -102,7 +103,7 @@ internal static class LogCodec
         List<NodeId> outgoing = [];
         List<NodeId>? target = null;
         long epoch = 0;
-        var (level, library, active, awaited) = (0, 0, 0, 0);
+        var (level, library, active, awaited, isOnHold) = (0, 0, 0, 0, false);
         var start = default(PositionBase);
         List<NodeId> demoted = [];
         while (from.Next())
@@ -122,12 +123,13 @@ internal static class LogCodec
                 case 42: awaited = from.SmallNumber(); break;
                 case 43: start = start with { Jump = from.Number() }; break;
                 case 44: active = from.SmallNumber(); break;
+                case 45: isOnHold = from.Flag(); break;
                 default: from.Skip(); break;
             }
         }
 
         return ClusterConfiguration.Create(members, voters, outgoing, target, demoted)
-            .In(epoch).At(new(level, library) { Class = active }).From(start, awaited);
+            .In(epoch).At(new(level, library) { Class = active }).From(start, awaited).WithHold(isOnHold);
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)

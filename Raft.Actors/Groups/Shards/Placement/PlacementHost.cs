@@ -189,7 +189,7 @@ internal sealed class PlacementHost(
             .DistinctBy(host => host.Node).OrderBy(host => host.Node).ToList();
         return new(settings, _watch.Look(hosts, report, now), shard => _record[shard], own.Cluster)
         {
-            IsDrill = _record.IsAlone && settings.HoldsEffects && own.Cluster.Count == 1,
+            IsDrill = _record.IsAlone && own.Replicas.Any(one => one.Members.IsOnHold) && own.Cluster.Count == 1,
         };
     }
 

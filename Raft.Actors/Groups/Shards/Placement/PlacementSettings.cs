@@ -19,9 +19,6 @@ internal sealed record PlacementSettings(string Set, int Shards, string ClusterI
     /// <summary>Whether this is the one host that founds shards: <c>raft.autopilot.founder</c>.</summary>
     public bool IsFounder { get; init; }
 
-    /// <summary>Whether it has <c>raft.hold-effects</c>, which is only for drills.</summary>
-    public bool HoldsEffects { get; init; }
-
     /// <summary>The time between two reports.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 

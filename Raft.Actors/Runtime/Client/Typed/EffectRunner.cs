@@ -11,12 +11,12 @@ namespace Raft.Actors.Client;
 
 /// <summary>
 /// Runs the effects during one term of a leader. It only proposes their results, and the state machine ignores one that
-/// comes twice. So two of these actors on different nodes do no harm. With <c>raft.hold-effects</c> it only reports
+/// comes twice. So two of these actors on different nodes do no harm. While the group is on hold, it only counts
 /// the pending ones.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and attempts outlive the actor")]
 internal sealed class EffectRunner(
-    string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld)
+    string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts)
     : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
@@ -36,18 +36,15 @@ internal sealed class EffectRunner(
 
     private long NowMs => (long)client.Time.GetElapsedTime(_begun).TotalMilliseconds;
 
-    private Symptom? Problem =>
-        isHeld && _pendingWork.Effects.Count is > 0 and var held
-            ? new(ProblemCode.EffectsHeld, null, $"{Effects(held)} held by raft.drill or raft.hold-effects.")
-        : _effects.Problem is { } one
-            ? new(ProblemCode.EffectsFailing, null, $"{Effects(_effects.Failing)} failing.") { Detail = one }
+    private Symptom? Problem => _effects.Problem is { } one
+        ? new(ProblemCode.EffectsFailing, null, $"{Effects(_effects.Failing)} failing.") { Detail = one }
         : null;
 
     public static Props Props(
-        string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts, bool isHeld) =>
-        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts, isHeld));
+        string group, NodeId node, RaftClient client, Handlers handlers, EffectAttempts attempts) =>
+        Akka.Actor.Props.Create(() => new EffectRunner(group, node, client, handlers, attempts));
 
-    protected override void PreStart() => (_attempts.NowMs, _attempts.IsHeld) = (() => NowMs, isHeld);
+    protected override void PreStart() => _attempts.NowMs = () => NowMs;
 
     protected override void PostStop()
     {
@@ -72,7 +69,7 @@ internal sealed class EffectRunner(
 
     private void Advance(long nowMs)
     {
-        foreach (var attempt in _effects.Take(isHeld ? PendingWork.Empty : _pendingWork, nowMs))
+        foreach (var attempt in _effects.Take(_attempts.IsHeld ? PendingWork.Empty : _pendingWork, nowMs))
             _ = Run(attempt, Self);
         _metrics.Show(_pendingWork.TimerCount, _pendingWork.Effects.Count, _effects.Failing);
         client.Link!.Health.Effects = Problem;

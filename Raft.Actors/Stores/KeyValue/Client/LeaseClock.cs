@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Store;
 
 namespace Raft.Actors.Client;
 

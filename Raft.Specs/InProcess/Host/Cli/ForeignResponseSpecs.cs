@@ -26,7 +26,7 @@ public sealed class ForeignResponseSpecs : HttpFixture
     [
         "set a 1", "delete a", "delete a --prefix", "txn delete·a", "add node-4 127.0.0.1:9004", "remove node-1",
         "transfer", "snapshot", "reset node-2", "user add ana", "user grant ana admin", "user revoke ana admin",
-        "user token ana", "user remove ana", "quota set a 1MiB", "quota remove a",
+        "user token ana", "user remove ana", "quota set a 1MiB", "quota remove a", "hold", "hold --release",
     ];
 
     private static readonly string[] OfMachines =

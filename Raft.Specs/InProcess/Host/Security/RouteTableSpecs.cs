@@ -63,6 +63,8 @@ public sealed class RouteTableSpecs : IDisposable
         ["DELETE /v1/members/{node}"] = Right.Admin,
         ["POST /v1/bootstrap"] = Right.Admin,
         ["POST /v1/reset"] = Right.Admin,
+        ["PUT /v1/hold"] = Right.Admin,
+        ["DELETE /v1/hold"] = Right.Admin,
         ["POST /v1/snapshot"] = Right.Admin,
         ["GET /v1/quotas"] = Right.Read,
         ["PUT /v1/quotas"] = Right.Admin,

@@ -82,23 +82,35 @@ public sealed class LeaderServiceSpecs
         Assert.Equal(proofSeconds, failed.Proof.TotalSeconds);
     }
 
-    [Theory]
-    [InlineData("drill", false, "is held by raft.drill")]
-    [InlineData("hold-effects", true, "is not held by raft.hold-effects")]
-    public void Only_a_drill_holds_services_and_backups_besides_the_effects(string setting, bool run, string warning)
+    [Fact]
+    public void A_hold_cancels_services_and_jobs_and_stops_the_backups_until_its_release()
     {
-        using var folder = TempFolder.Create("drill");
-        var hasRun = false;
+        using var folder = TempFolder.Create("hold");
+        List<CancellationToken> runs = [];
         using var ward = Start(
-            (_, _) => Task.FromResult(hasRun = true),
-            $"raft {{ {setting} = on, backup {{ every = 8s, folder = \"{$"{folder}".WithSlashes()}\" }} }}");
-
+            (_, cancel) => Run(cancel), $"raft.backup {{ every = 8s, folder = \"{$"{folder}".WithSlashes()}\" }}");
+        var group = ward.Leader.Group();
+        _ = ward.Cluster.Start(() => group.Leadership.RunWhileLeader(Run));
         ward.Pass(10);
 
-        Assert.Equal((run, run), (hasRun, Directory.GetFiles(folder).Length > 0));
-        Assert.True(ward.Leader.Group().Settings.HoldsEffects);
-        Assert.Equal(2 * 3, ward.Cluster.Log.Count(line => line.Contains(warning, StringComparison.Ordinal)));
-        Assert.Equal(run ? [] : [ProblemCode.EffectsHeld], ward.Leader.Group().Problems().Select(one => one.Code));
+        ward.Cluster.Wait(group.Client.Hold(Ward.Limit));
+        var before = Directory.GetFiles(folder).Length;
+        ward.Pass(60);
+
+        Assert.Equal([true, true], runs.Select(run => run.IsCancellationRequested));
+        Assert.Equal(before, Directory.GetFiles(folder).Length);
+        Assert.Equal([ProblemCode.OnHold], group.Problems().Select(one => one.Code));
+        ward.Cluster.Wait(group.Client.ReleaseHold(Ward.Limit));
+        ward.Pass(10);
+        Assert.Equal([true, true, false, false], runs.Select(run => run.IsCancellationRequested));
+        Assert.True(Directory.GetFiles(folder).Length > before);
+        Assert.Empty(group.Problems());
+
+        Task Run(CancellationToken cancel)
+        {
+            runs.Add(cancel);
+            return Never().WaitAsync(cancel);
+        }
     }
 
     [Theory]

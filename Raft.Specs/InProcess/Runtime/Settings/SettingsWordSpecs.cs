@@ -11,19 +11,17 @@ public sealed class SettingsWordSpecs
     [Fact]
     public void A_choice_a_switch_and_auto_are_read_in_any_letter_case()
     {
-        var settings = With("founders = ALL, hold-effects = On, ignore-other-data = FALSE, memory = Auto, "
+        var settings = With("founders = ALL, ignore-other-data = On, memory = Auto, "
             + "batch.max-uncommitted = AUTO");
 
-        Assert.Equal(
-            (Founders.All, true, false),
-            (settings.Consensus.Founders, settings.HoldsEffects, settings.IgnoresOtherData));
+        Assert.Equal((Founders.All, true), (settings.Consensus.Founders, settings.IgnoresOtherData));
         Assert.Equal(With("").Memory, settings.Memory);
     }
 
     [Theory]
     [InlineData("founders = 1")]
     [InlineData("founders = \"all, majority\"")]
-    [InlineData("hold-effects = Maybe")]
+    [InlineData("ignore-other-data = Maybe")]
     public void Any_other_word_is_refused(string setting) => Assert.Throws<RaftConfigException>(() => With(setting));
 
     private static RaftSettings With(string hocon) => RaftSettings.Create(

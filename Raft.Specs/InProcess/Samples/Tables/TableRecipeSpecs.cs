@@ -132,6 +132,7 @@ public sealed class TableRecipeSpecs
         var lostDebit = new Payment("z2", Bob, Ana, 7);
         await Settled([new("z1", Ana, Bob, 100), lostDebit]);
         await Operate(shop, "restore", backup, "--group", "bank-2", "--yes");
+        await Operate(shop, "hold", "--release", "--group", "bank-2");
         Assert.Equal(2000 - 100 + 7, await audit.Total());
 
         Assert.Equal([lostDebit], await audit.Compare());

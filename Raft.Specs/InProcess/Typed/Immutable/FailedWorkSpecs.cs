@@ -52,13 +52,14 @@ public sealed class FailedWorkSpecs
     [Fact]
     public void A_retry_is_refused_while_effects_are_held()
     {
-        using var cluster = DiaryCluster.Of(() => new Diary(), hocon: "raft.hold-effects = on");
+        using var cluster = DiaryCluster.Of(() => new Diary());
+        cluster.Wait(cluster.WaitForLeader().Group().Client.Hold(TimeSpan.FromSeconds(10)));
         var index = IndexOf(cluster.Wait(cluster.WaitForLeader().Client().TrySend(new Diary.Post("a"))));
         cluster.Pass(1);
 
         var refused = Assert.IsType<CommandAnswer.Failed>(Order(cluster, EntryCause.Tick, index));
 
-        Assert.EndsWith("raft.hold-effects is on", refused.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("the group is on hold", refused.Reason, StringComparison.Ordinal);
     }
 
     private static long IndexOf(Raft.Actors.Client.TypedAnswer<RaftDone> answer) =>

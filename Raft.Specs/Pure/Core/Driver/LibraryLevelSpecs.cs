@@ -23,6 +23,17 @@ public sealed class LibraryLevelSpecs
     }
 
     [Fact]
+    public void A_restore_is_on_hold_without_raising_it_so_the_last_release_can_open_the_data()
+    {
+        var last = new FeatureLevel(0, FeatureLevel.OldestLibrary);
+
+        var restored = RestoredRecord.Of(
+            SnapshotAt(last), new("c", Me.Node, 2, ClusterConfiguration.Empty), new([Me]), default);
+
+        Assert.Equal((last, true), (restored.Snapshot.Configuration.Levels, restored.Snapshot.Configuration.IsOnHold));
+    }
+
+    [Fact]
     public void A_recovery_and_new_addresses_keep_it()
     {
         var ledger = new Ledger();

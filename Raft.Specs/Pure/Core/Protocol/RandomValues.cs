@@ -221,6 +221,7 @@ internal sealed class RandomValues(int seed) : SampleParts(seed)
                 ExpectedConfiguration = s.Coin() ? s.Configuration() : null,
             },
         [typeof(TransferLeadership)] = s => new TransferLeadership(s.NodeOrNull()),
+        [typeof(ChangeHold)] = s => new ChangeHold(s.Coin()),
         [typeof(ResetState)] = s => new ResetState(s.Node()),
         [typeof(TakeSnapshot)] = _ => TakeSnapshot.Instance,
         [typeof(GetBackup)] = _ => GetBackup.Instance,

@@ -67,7 +67,7 @@ internal abstract class SampleParts(int seed)
             Coin() ? names.Where(_ => Coin()) : null,
             names.Where(_ => Random.Next(8) == 0))
             .At(new(Random.Next(3), Random.Next(2)))
-            .From(new(Number(), Number()) { Jump = Number() }, Random.Next(6));
+            .From(new(Number(), Number()) { Jump = Number() }, Random.Next(6)).WithHold(Coin());
     }
 
     protected SnapshotHeader Header() =>

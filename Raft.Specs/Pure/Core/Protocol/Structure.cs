@@ -41,6 +41,7 @@ internal static class Structure
         nameof(NodeStatus.Blockers), nameof(NodeBootstrapped.FirstPosition), nameof(ClusterConfiguration.Base),
         nameof(ClusterConfiguration.AwaitedVoters), nameof(PositionBase.Jump), nameof(VoteReply.Objects),
         nameof(VoteReply.LostIndex), nameof(VoteReply.LostTerm),
+        nameof(ClusterConfiguration.IsOnHold),
         nameof(NodeStatus.Veto), nameof(NodeStatus.Commands), nameof(NodeStatus.CommandMicroseconds),
         nameof(NodeStatus.Symptoms), nameof(NodeStatus.ListedAddress), nameof(NodeStatus.Founding),
         nameof(NodeStatus.Backups), nameof(NodeStatus.Referral), nameof(NodeBootstrapped.IsPlaced),

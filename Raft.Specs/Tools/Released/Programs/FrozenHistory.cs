@@ -83,6 +83,8 @@ internal sealed class FrozenHistory(string program) : IDisposable
         await using var node = await OrderNode.Start<First>(
             data, $"--raft:backup:folder={backups}", "--raft:backup:every=1h", "--raft:backup:log=1s");
         await node.Client.Read(new All());
+        // A release without the hold refuses this.
+        await TryRaft("hold", "--release", "--nodes", node.Root, "--group", OrderNode.Group, "--timeout", "60s");
         var history = (await Wait.For(
             "there is a full backup", () => Histories(backups), all => all.Count > earlier.Count))
             .Except(earlier).Single();

@@ -42,7 +42,7 @@ internal static class HistoryRules
         if (!own.IsUnjoined || !own.Members.IsVoter(self)
             || (shard.Entry is { History: not 0 } && shard.IsCurrent(shard.Replicas[self])))
             return false;
-        return !set.IsDrill && (!hasJoined || WhyNotYet(set, shard, self) is not null);
+        return !(set.IsDrill && own.Members.IsOnHold) && (!hasJoined || WhyNotYet(set, shard, self) is not null);
     }
 
     /// <summary>The entry with which an operator's order gives up the data of a shard.</summary>

@@ -116,8 +116,7 @@ internal sealed class SetView
     public IReadOnlyList<string> Unnamed { get; }
 
     /// <summary>
-    /// Whether this host practises a restore. That takes one explicit act for the folder and one for the start, so
-    /// that no single slip in production is enough.
+    /// Whether this host practises a restore: it was told to run alone, is on hold, and is all of its Akka.Cluster.
     /// </summary>
     public bool IsDrill { get; init; }
 

@@ -43,7 +43,6 @@ internal sealed class PlacedSet
         Settings = new(any.Name, any.Count, node.ClusterId, self)
         {
             IsFounder = self.Address == autopilot.Founder,
-            HoldsEffects = node.HoldsEffects,
             Interval = autopilot.Interval,
             ReportLife = answersWithin > rounds ? answersWithin : rounds,
             Stabilisation = autopilot.Stabilisation,

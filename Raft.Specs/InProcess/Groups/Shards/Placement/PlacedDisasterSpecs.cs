@@ -19,6 +19,8 @@ public sealed class PlacedDisasterSpecs
 
         var elsewhere = Enumerable.Range(0, 4).Single(shard => !bank.HostsOf(shard).Contains(0));
         await bank.Online(0, "restore", bank.Backup, "--group", $"bank-{elsewhere + 1}", "--yes", "--timeout", "2m");
+        await bank.Reports($"raft hold --release --group bank-{elsewhere + 1}");
+        Assert.IsType<CommandAnswer.Committed>(await bank.ShardsOf(0).Groups[elsewhere].Client.ReleaseHold(Wait.Limit));
         Assert.Equal(Enumerable.Range(0, 4).Select(shard => shard == elsewhere ? 5L : 105), await bank.Balances());
         await bank.Settled();
 

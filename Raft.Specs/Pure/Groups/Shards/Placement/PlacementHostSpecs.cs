@@ -252,25 +252,26 @@ public sealed class PlacementHostSpecs
     [InlineData(true, false, 1, false)]
     [InlineData(true, true, 0, false)]
     [InlineData(true, true, 2, false)]
-    public void A_drill_was_told_to_run_alone_holds_effects_and_has_its_cluster_to_itself(
-        bool wasTold, bool holdsEffects, int members, bool starts)
+    public void A_drill_was_told_to_run_alone_is_on_hold_and_has_its_cluster_to_itself(
+        bool wasTold, bool isOnHold, int members, bool starts)
     {
-        var settings = new SetSketch("d", "d").SettingsOf('d') with { HoldsEffects = holdsEffects };
+        var host = new PlacementHost(
+            new SetSketch("d", "d").SettingsOf('d'), wasTold ? ToldAlone : null, 1, TimeSpan.Zero);
         string[] cluster = ["d:1", "a:1"];
 
-        var round = LateRound(new(settings, wasTold ? ToldAlone : null, 1, TimeSpan.Zero), cluster[..members]);
+        var round = LateRound(host, isOnHold, cluster[..members]);
 
-        Assert.Equal(starts, round.Admitted.Count == 1);
+        Assert.Equal((starts, starts), (round.View.IsDrill, round.Admitted.Count == 1));
     }
 
     [Fact]
     public void A_host_that_has_heard_its_set_is_no_drill_any_more()
     {
         var set = new SetSketch("abcd", "abc");
-        var host = new PlacementHost(set.SettingsOf('d') with { HoldsEffects = true }, ToldAlone, 1, TimeSpan.Zero);
+        var host = new PlacementHost(set.SettingsOf('d'), ToldAlone, 1, TimeSpan.Zero);
         host.Hear(set.ReportOf('a', 1), TimeSpan.Zero);
 
-        var round = LateRound(host, "d:1");
+        var round = LateRound(host, isOnHold: true, "d:1");
 
         Assert.Empty(round.Admitted);
         Assert.False(round.Unsaved!.IsAlone);
@@ -282,7 +283,7 @@ public sealed class PlacementHostSpecs
         var settings = new SetSketch("d", "d").SettingsOf('d');
         settings = settings with { Self = settings.Self with { Replicas = 1 } };
 
-        Assert.Empty(LateRound(new(settings, ToldAlone, 1, TimeSpan.Zero)).Admitted);
+        Assert.Empty(LateRound(new(settings, ToldAlone, 1, TimeSpan.Zero), isOnHold: false).Admitted);
     }
 
     [Fact]
@@ -362,8 +363,9 @@ public sealed class PlacementHostSpecs
             .Select(shard => shard.Index),
     ];
 
-    private static PlacementRound LateRound(PlacementHost host, params string[] cluster) =>
-        host.Round(new([Restored], cluster, default, null, 0, 0), TimeSpan.FromHours(1));
+    private static PlacementRound LateRound(PlacementHost host, bool isOnHold, params string[] cluster) => host.Round(
+        new([Restored with { Members = Restored.Members.WithHold(isOnHold) }], cluster, default, null, 0, 0),
+        TimeSpan.FromHours(1));
 
     /// <summary>Lets the host hear a, b and c, and decide, once in each second.</summary>
     private List<PlacementRound> Rounds(
