@@ -136,6 +136,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     {
         var watch = new TableWatch(node, thread, this, images, observer, submit);
         (Node, _handlers.AwaitsHandover, _now) = (node.Settings.Node, watch.Handover.Request, () => node.Now);
+        _handlers.OnRan = observer.HandlerRan;
         return watch;
     }
 

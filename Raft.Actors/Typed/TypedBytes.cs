@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
 using Akka.Actor;
+using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 
 namespace Raft.Actors.Machines;
@@ -134,8 +135,13 @@ internal sealed class TypedBytes
     }
 
     /// <summary>Writes what the log has instead of a command that has failed on the leader.</summary>
-    public static ReadOnlyMemory<byte> Failure(string reason) =>
-        new CompactWriter().Byte(FailureVersion).Text(reason).Written;
+    /// <param name="reason">The reason.</param>
+    /// <param name="kind">Its kind, only from <see cref="FeatureLevel.SafeDefaults"/> on.</param>
+    public static ReadOnlyMemory<byte> Failure(string reason, FailureDetails? kind = null)
+    {
+        var to = new CompactWriter().Byte(FailureVersion).Text(reason);
+        return (kind is null ? to : to.Blob(kind.Write().Span)).Written;
+    }
 
     /// <summary>Marks a command that has succeeded on the leader. All versions ignore a byte after the JSON.</summary>
     public static ReadOnlyMemory<byte> Succeeded(ReadOnlyMemory<byte> command) =>
@@ -153,10 +159,17 @@ internal sealed class TypedBytes
         + IStateMachine.WhyNotRepeatable);
 
     /// <summary>The reason in a <see cref="Failure"/>, or null for other bytes.</summary>
-    public static string? ReasonIn(ReadOnlyMemory<byte> written)
+    public static string? ReasonIn(ReadOnlyMemory<byte> written) => FailureIn(written).Reason;
+
+    /// <summary>The same with its kind, if it has one.</summary>
+    public static (string? Reason, FailureDetails? Kind) FailureIn(ReadOnlyMemory<byte> written)
     {
         var reader = new CompactReader(written);
-        return reader.Byte() == FailureVersion && reader.Text() is var reason && reader.Complete ? reason : null;
+        if (reader.Byte() != FailureVersion)
+            return default;
+        var reason = reader.Text();
+        return reader.Complete ? (reason, null)
+            : FailureDetails.Read(reader.Blob()) is { } kind && reader.Complete ? (reason, kind) : default;
     }
 
     /// <summary>Writes an object as JSON, without a check. It throws the exception of the serializer.</summary>

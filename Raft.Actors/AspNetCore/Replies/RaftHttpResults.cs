@@ -2,13 +2,14 @@ using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.AspNetCore;
-using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Microsoft.AspNetCore.Http;
 
 /// <summary>
 /// Turns the outcome of a command or a query into an HTTP response whose status tells the caller whether to retry. An
-/// error is a problem details object with the reason in <c>detail</c>.
+/// error is a problem details object with the failure's <c>code</c>. Its <c>detail</c> is the message of your
+/// <see cref="CommandFailedException"/>. Any other reason goes to the log, and the caller gets that line's
+/// <c>errorId</c>.
 /// </summary>
 public static class RaftHttpResults
 {
@@ -19,8 +20,8 @@ public static class RaftHttpResults
     /// command has no reply or the reply is null.
     /// </param>
     /// <returns>
-    /// That response; or 409 if the handler threw, 400 if the command is invalid, 503 if this try was not applied and
-    /// can be repeated, and 504 if it may have been applied.
+    /// That response; or the status of a failure's <see cref="FailureCodes">code</see>, which is 409 by default, 400 if
+    /// the command is invalid, 503 if this try was not applied and can be repeated, and 504 if it may have been applied.
     /// </returns>
     public static async Task<IResult> ToHttpResult<TReply>(
         this Task<TypedAnswer<TReply>> sending, Func<TReply, IResult>? onReply = null)
@@ -31,11 +32,7 @@ public static class RaftHttpResults
         {
             CommandAnswer.Committed when onReply is not null => onReply(reply!),
             CommandAnswer.Committed => OfCommand(reply),
-            CommandAnswer.Failed failed => Problem(Status409Conflict, failed.Reason),
-            CommandAnswer.Refused refused => Problem(Status400BadRequest, refused.Reason),
-            _ when RaftRequestException.MayApply(outcome) =>
-                Problem(Status504GatewayTimeout, $"The command may have been applied: {outcome}"),
-            _ => Problem(Status503ServiceUnavailable, $"This try of the command was not applied: {outcome}"),
+            _ => FailureResult.Of(outcome),
         };
     }
 
@@ -45,7 +42,7 @@ public static class RaftHttpResults
     /// Creates the response from the reply, even if that is null. By default it is 200 with the reply as JSON, or 404
     /// if the reply is null.
     /// </param>
-    /// <returns>That response; or 400 for an invalid page token, and 503 if the group could not answer.</returns>
+    /// <returns>That response; or the status of a failure's code, and 503 if the group could not answer.</returns>
     public static async Task<IResult> ToHttpResult<TReply>(
         this Task<TypedReadAnswer<TReply>> reading, Func<TReply, IResult>? onReply = null)
     {
@@ -53,8 +50,8 @@ public static class RaftHttpResults
         var answer = await reading.ConfigureAwait(false);
         return answer switch
         {
-            { HasInvalidPageToken: true } => Problem(Status400BadRequest, InvalidPageTokenException.Reason),
-            { IsAnswered: false } => Problem(Status503ServiceUnavailable, $"{answer.Outcome}"),
+            { HasInvalidPageToken: true } => FailureResult.OfPageToken(),
+            { IsAnswered: false } => FailureResult.Of(answer.Outcome),
             _ when onReply is not null => onReply(answer.Value!),
             _ => OfQuery(answer.Value),
         };
@@ -94,6 +91,4 @@ public static class RaftHttpResults
         body is null or RaftDone ? Results.NoContent() : WholeReply.Of(body);
 
     private static IResult OfQuery<T>(T? body) => body is null ? Results.NotFound() : WholeReply.Of(body);
-
-    private static IResult Problem(int status, string reason) => Results.Problem(reason, statusCode: status);
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.Machines;
+using Raft.AspNetCore;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Microsoft.AspNetCore.Http;
@@ -25,10 +26,7 @@ public sealed class RaftCommandResult<TBody> : IResult, INestedHttpResult, IEndp
             builder.DescribeReply<TBody>("The command is applied.");
         if (typeof(TBody) == typeof(RaftDone) || default(TBody) is null)
             builder.DescribeEmpty(Status204NoContent, "The command is applied, and has no reply.");
-        builder.DescribeProblem(Status400BadRequest, "The command is invalid.");
-        builder.DescribeProblem(Status409Conflict, "The command is rejected, and has changed nothing.");
-        builder.DescribeProblem(Status503ServiceUnavailable, "This try was not applied. Repeat it with the same id.");
-        builder.DescribeProblem(Status504GatewayTimeout, "The command may be applied. Repeat it with the same id.");
+        builder.DescribeProblems([.. FailureStatus.OfHandlers, FailureStatus.NotApplied, FailureStatus.InDoubt]);
     }
 }
 
@@ -47,10 +45,11 @@ public sealed class RaftQueryResult<TBody> : IResult, INestedHttpResult, IEndpoi
     static void IEndpointMetadataProvider.PopulateMetadata(MethodInfo method, EndpointBuilder builder)
     {
         builder.DescribeReply<TBody>("The reply.");
-        builder.DescribeProblem(Status400BadRequest, "The page token is invalid.");
-        if (default(TBody) is null)
+        var isNullable = default(TBody) is null;
+        if (isNullable)
             builder.DescribeEmpty(Status404NotFound, "The query has found nothing.");
-        builder.DescribeProblem(Status503ServiceUnavailable, "The query was not answered. Repeat it.");
+        builder.DescribeProblems(FailureStatus.OfHandlers.Append(FailureStatus.NotAnswered)
+            .Where(failure => !isNullable || failure.Status != Status404NotFound));
     }
 }
 
@@ -63,8 +62,11 @@ internal static class DescribedResponses
     public static void DescribeEmpty(this EndpointBuilder route, int status, string meaning) =>
         route.Describe(new(typeof(void), status), meaning);
 
-    public static void DescribeProblem(this EndpointBuilder route, int status, string meaning) =>
-        route.Describe(new(typeof(ProblemDetails), status, "application/problem+json"), meaning);
+    public static void DescribeProblems(this EndpointBuilder route, IEnumerable<FailureStatus> all)
+    {
+        foreach (var failure in all)
+            route.Describe(new(typeof(ProblemDetails), failure.Status, "application/problem+json"), failure.Meaning);
+    }
 
     /// <summary>ASP.NET Core takes a description from this attribute, but not from the plain metadata.</summary>
     private static void Describe(this EndpointBuilder route, ProducesResponseTypeAttribute response, string meaning)

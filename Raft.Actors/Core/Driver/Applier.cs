@@ -204,8 +204,19 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     }
 
     /// <summary>The answer to a query that has thrown an exception.</summary>
-    public static ClientAnswer Refusal(Exception broken) => new CommandAnswer.Refused(
-        $"the state machine failed on this query: {broken.GetType().Name}: {broken.Message}");
+    public static ClientAnswer Refusal(Exception broken) => broken is CommandFailedException failed
+        ? new CommandAnswer.Refused(failed.Message) { FailureDetails = failed.Kind ?? FailureDetails.Bug }
+        : new CommandAnswer.Refused(
+            $"the state machine failed on this query: {broken.GetType().Name}: {broken.Message}")
+        {
+            FailureDetails = broken switch
+            {
+                InvalidPageTokenException => FailureDetails.Invalid,
+                // These come from the node and not from the query, so another try can succeed.
+                IOException or OutOfMemoryException or ObjectDisposedException => null,
+                _ => FailureDetails.Bug,
+            },
+        };
 
     /// <summary>Captures the state. This is fast; another thread can write the bytes of the image later.</summary>
     public IMachineImage Capture() => new Image(Head(ImageVersion), machine.Capture());
@@ -317,7 +328,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
             return known;
         var answer = Execute(entry);
         if (answer is not (CommandAnswer.NeedsUpgrade or CommandAnswer.NotCommitted))
-            _sessions.Store(entry, answer);
+            _sessions.Store(entry, answer, keepsKind: LibraryLevel >= FeatureLevel.SafeDefaults);
         return answer;
     }
 
@@ -348,7 +359,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
             return failed.TooOld is { } nodes ? new CommandAnswer.NeedsUpgrade(failed.Message, nodes)
                 : failed.IsTemporary
                 ? new CommandAnswer.NotCommitted(failed.Message)
-                : new CommandAnswer.Failed(position, entry.Term, failed.Message);
+                : new CommandAnswer.Failed(position, entry.Term, failed.Message) { FailureDetails = failed.Kind };
         }
     }
 

@@ -102,6 +102,11 @@ internal class TurnObserver
     /// <summary>The node has found damage, or repairs it.</summary>
     public virtual void Repairs(string what, Exception? cause) => Warns(what, cause);
 
+    /// <summary>A handler of tables has used a share of its limits, from 0 to 1.</summary>
+    public virtual void HandlerRan(string name, double usedShare)
+    {
+    }
+
     /// <summary>A handler has thrown an exception on the leader, so its command fails.</summary>
     public virtual void HandlerThrew(string reason, Exception bug)
     {

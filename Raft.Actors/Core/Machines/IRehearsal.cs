@@ -32,6 +32,9 @@ internal interface ILeaderInputs
     /// <summary>Whether the log has the level <see cref="Protocol.FeatureLevel.Records"/> at this entry.</summary>
     bool Records { get; }
 
+    /// <summary>Whether it has the level <see cref="Protocol.FeatureLevel.SafeDefaults"/>.</summary>
+    bool HasSafeDefaults => false;
+
     /// <summary>The size up to which an entry reaches the followers.</summary>
     int MaxCommandBytes { get; }
 

@@ -197,17 +197,39 @@ public interface IMachineImage
 }
 
 /// <summary>
-/// Throw this in a state machine to reject a command. The group continues, and the caller gets the reason as
-/// <see cref="Protocol.CommandAnswer.Failed"/>, or as this exception from <c>IRaftClient.Send</c>.
+/// Throw this in a state machine to reject a command or a query. The group continues, and the caller gets the reason
+/// and the <see cref="Code"/> in the outcome, or as this exception from <c>IRaftClient.Send</c> and <c>Read</c>.
 /// <para>
 /// In a <c>RaftMachine</c>, a handler may throw any exception at any point, and its changes are discarded. Other state
 /// machines must throw it before they change their state, and all nodes must throw it for the same command. Any other
 /// exception stops their node, because its state is then unknown.
 /// </para>
 /// </summary>
-/// <param name="reason">The reason for the client, as a sentence.</param>
+/// <param name="reason">The reason for the client, as a sentence. <c>ToHttpResult</c> passes it on.</param>
 public sealed class CommandFailedException(string reason) : Exception(reason)
 {
+    private const int MaxCodeLength = 100;
+
+    /// <summary>
+    /// The kind of the failure: one of the <see cref="Protocol.FailureCodes"/>, a code of your own, or null. It is cut
+    /// to 100 characters.
+    /// </summary>
+    public string? Code
+    {
+        get => Kind?.Code;
+        init => Kind = new(string.IsNullOrEmpty(value) ? null : value[..Math.Min(value.Length, MaxCodeLength)]);
+    }
+
+    /// <summary>The unique index that has refused a row with the code <c>duplicate</c>; otherwise null.</summary>
+    public string? IndexName => Kind?.IndexName;
+
+    /// <summary>Null if the library has written the reason and has no code for it, or if the author is unknown.</summary>
+    internal Protocol.FailureDetails? Kind { get => IsTemporary ? null : field; set; } = Protocol.FailureDetails.Rejected;
+
+    /// <summary>Whether a programmer must change the handler, so the node logs the failure.</summary>
+    internal bool IsFault =>
+        Kind is { IsFromLibrary: true, Code: Protocol.FailureCodes.TooLarge or Protocol.FailureCodes.Bug };
+
     /// <summary>Whether a limit of this library is the reason, and the same command can succeed later.</summary>
     /// <remarks>From <see cref="IStateMachine.Apply"/> it is no outcome, and the caller gets NotCommitted.</remarks>
     internal bool IsTemporary { get; init; }
@@ -220,6 +242,10 @@ public sealed class CommandFailedException(string reason) : Exception(reason)
 
     /// <summary>The nodes whose release is the reason, so that the caller gets NeedsUpgrade; or null.</summary>
     internal IReadOnlyList<Protocol.NodeId>? TooOld { get; init; }
+
+    /// <summary>A handler has exceeded a limit of the library.</summary>
+    internal static CommandFailedException TooLarge(string reason) =>
+        new(reason) { Kind = Protocol.FailureDetails.TooLarge };
 }
 
 /// <summary>An image does not restore the state that it was written from, so it must not replace the log.</summary>

@@ -19,11 +19,22 @@ public abstract record ClientAnswer
     [field: NotData]
     internal RefusalCode Code { get; init; }
 
+    /// <summary>
+    /// The kind of a failed command or query, if it has one. A query that has one fails in each try. It has no part in
+    /// equality.
+    /// </summary>
+    [field: NotData]
+    [System.Text.Json.Serialization.JsonIgnore]
+    public FailureDetails? FailureDetails { get; init; }
+
     /// <inheritdoc/>
     public virtual bool Equals(ClientAnswer? other) => EqualityContract == other?.EqualityContract;
 
     /// <inheritdoc/>
     public override int GetHashCode() => EqualityContract.GetHashCode();
+
+    /// <summary>Prints nothing, so that an answer shows only the members of its own type.</summary>
+    protected virtual bool PrintMembers(System.Text.StringBuilder builder) => false;
 }
 
 /// <summary>
@@ -304,7 +315,10 @@ public abstract record ReadAnswer : ClientAnswer
     /// <param name="AppliedIndex">The last entry that the answer includes.</param>
     public sealed record Value(ReadOnlyMemory<byte> Result, long AppliedIndex) : ReadAnswer;
 
-    /// <summary>The node could not answer with the requested consistency. Try again.</summary>
+    /// <summary>
+    /// The node could not answer with the requested consistency. Try again, unless the query itself has failed and the
+    /// answer has a <see cref="ClientAnswer.FailureDetails"/>.
+    /// </summary>
     /// <param name="Reason">The reason, as a sentence.</param>
     public sealed record Unavailable(string Reason) : ReadAnswer;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Consensus;
 using Raft.Actors.Driver;
+using Raft.Actors.Machines;
 using Raft.Actors.Metrics;
 using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
@@ -86,13 +87,15 @@ internal sealed class NodeTelemetry : TurnObserver
         _outlet.Applied(entry, answer);
     }
 
+    public override void HandlerRan(string name, double usedShare) => _metrics.HandlerRan(name, usedShare);
+
     public override void HandlerThrew(string reason, Exception bug)
     {
         if (_throttle.Allows(bug.GetType()))
             _log.Error(
-                bug, "A command of group {0} has failed and changed nothing: {1}. Correct the handler, or throw a "
-                + "CommandFailedException to reject a command on purpose",
-                _setup.Group, PlainText.Of(reason.TrimEnd('.')));
+                bug, "A command of group {0} has failed and changed nothing: {1}. Correct the handler{2}",
+                _setup.Group, PlainText.Of(reason.TrimEnd('.')),
+                bug is CommandFailedException ? "" : ", or throw a CommandFailedException to reject a command on purpose");
     }
 
     public override void Ends(Turn turn)

@@ -59,6 +59,10 @@ internal sealed class NodeMetrics
     private static readonly Histogram<long> SnapshotBytes =
         Counts("raft.snapshot.size", "By", "Sizes of snapshots that were saved");
 
+    private static readonly Histogram<double> HandlerUsage = Meter.CreateHistogram<double>(
+        "raft.handler.usage", "1", "The share of its limits that a handler of tables has used, by handler", tags: null,
+        new() { HistogramBucketBoundaries = HistogramBuckets.Shares });
+
     private readonly KeyValuePair<string, object?> _group;
     private readonly KeyValuePair<string, object?> _node;
     private readonly long[] _now = new long[Gauges.Length];
@@ -181,6 +185,9 @@ internal sealed class NodeMetrics
     }
 
     internal void AppliedIn(TimeSpan took) => Applications.Record(took.TotalSeconds, _group, _node);
+
+    internal void HandlerRan(string name, double share) =>
+        HandlerUsage.Record(share, _group, _node, new("handler", name));
 
     internal void SavedSnapshot(long bytes) => SnapshotBytes.Record(bytes, _group, _node);
 

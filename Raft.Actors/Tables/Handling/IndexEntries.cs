@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Raft.Actors.Protocol;
 using Raft.Actors.Protocol.Serialization;
 using Raft.Actors.Storage.State;
 
@@ -58,8 +59,12 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
                 tables.Rows.Put(KeyOf(gone.Bytes), build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default);
             if (added.Bytes is null)
                 continue;
-            if ((Misfit(added, next!.Value) ?? NewDuplicate(index, columns, added, next.Value)) is { } problem)
-                throw tables.Fail(Refusal(index, columns, problem));
+            if (Misfit(added, next!.Value) is { } misfit)
+                throw tables.Fail(
+                    Refusal(index, columns, misfit, added.HasUnnamedEnum ? null : FailureDetails.TooLarge));
+            if (NewDuplicate(index, columns, added, next.Value) is { } duplicate)
+                throw tables.Fail(
+                    Refusal(index, columns, duplicate, FailureDetails.OfLibrary(FailureCodes.Duplicate, index.Name)));
             if (build is not { IsAbandoned: true })
                 tables.Rows.Put(EntryOf(added.Bytes), build is null ? FormerRow.Of(null) : default);
         }
@@ -104,7 +109,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     }
 
     /// <summary>A release that lacks one of the properties has not chosen its value, so another may succeed.</summary>
-    private CommandFailedException Refusal(TableIndex index, Shape[] columns, string problem)
+    private CommandFailedException Refusal(TableIndex index, Shape[] columns, string problem, FailureDetails? kind)
     {
         var own = new Shape("", ShapeKind.Collection, Shape.Map, [table.Key.Own, table.Row.Own]);
         var reason = $"the index {index.Name} refuses the row: {problem}";
@@ -113,7 +118,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             ? TableFailure.NeedsUpgrade(
                 $"{reason}. The leader's release lacks {lacking.Name} or a part of it: deploy one that has it, or "
                 + "drop the index with raft tables --drop-index")
-            : new(reason);
+            : new(reason) { Kind = kind };
 
         static int? PartsOf(Shape? column) => column?.Flatten().Count(part => !part.IsChoice);
     }

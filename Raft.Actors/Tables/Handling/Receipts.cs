@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -29,12 +30,18 @@ internal sealed class Receipts(
             return null;
         if (IsEmpty(value))
             throw new CommandFailedException(
-                $"the key {once.Property} is empty, or a part of it is. Give each request its own, or null");
+                $"the key {once.Property} is empty, or a part of it is. Give each request its own, or null")
+            {
+                Kind = FailureDetails.Invalid,
+            };
         var name = new CompactWriter().Byte(ByKey).Text(command.Name).Text(once.Property).Number(shape.Since);
         var limit = name.Written.Length + TableLimits.KeyBytes;
         return name.Key(value, shape).Written.Length <= limit
             ? new(tables, Row.Key(TableHead.Receipts, name.Written), value.GetRawText(), command, clockMs, once.KeepMs)
-            : throw new CommandFailedException($"the key {once.Property} has more than {TableLimits.KeyBytes} bytes");
+            : throw new CommandFailedException($"the key {once.Property} has more than {TableLimits.KeyBytes} bytes")
+            {
+                Kind = FailureDetails.Invalid,
+            };
     }
 
     /// <summary>The receipt of a line of corrections. It has the name of no command, because none is empty.</summary>
@@ -119,7 +126,10 @@ internal sealed class Receipts(
             : null;
         if (problem is not null)
             throw new CommandFailedException(
-                $"the command '{command.Name}' was already applied for the key {keyText}, {problem}");
+                $"the command '{command.Name}' was already applied for the key {keyText}, {problem}")
+            {
+                Kind = FailureDetails.OfLibrary(FailureCodes.ReusedId),
+            };
         // The caller's release may have edited the default of a property that the stored reply lacks.
         return bytes.Read(reply, type).Value is { } known ? bytes.WriteJson(known, type, Purpose.Answer) : reply;
 

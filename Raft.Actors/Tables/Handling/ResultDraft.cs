@@ -14,6 +14,8 @@ internal sealed class ResultDraft(
     // No member of a group with tables is older than the records of effects and failures.
     bool ILeaderInputs.Records => true;
 
+    bool ILeaderInputs.HasSafeDefaults => leader.HasSafeDefaults;
+
     int ILeaderInputs.MaxCommandBytes => leader.MaxCommandBytes;
 
     long ILeaderInputs.SpareBytes => leader.SpareBytes;
@@ -39,7 +41,7 @@ internal sealed class ResultDraft(
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
         if (leader.BatchUtcMs is { } utcMs)
             result = result with { Cause = result.Cause with { Stamp = new(utcMs, default) } };
-        return (result, thrown is CommandFailedException ? null : thrown);
+        return (result, EntryRules.FaultIn(thrown));
     }
 
     bool ILeaderInputs.MayUse(int level) => true;
@@ -87,7 +89,7 @@ internal sealed class ResultDraft(
 
         foreach (var row in PendingWorkRows.Between(before, step.PendingWork))
             tables.Rows.Put(row);
-        var command = step.Failure is { } reason ? TypedBytes.Failure(reason)
+        var command = step.Failure is { } reason ? EntryRules.FailureFor(leader, reason, step.FailureDetails)
             : TypedBytes.NameIn(step.CommandBytes) is { } type ? new StoredMessage(type).Write() : default;
         return Result(
             new(entry.Cause, command, EntryRules.Short(entry.Timer), entry.Effect),

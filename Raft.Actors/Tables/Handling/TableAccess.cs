@@ -63,7 +63,8 @@ internal sealed class TableAccess(
         var tables = ToChange();
         var ((name, old), json) = (Find(tables, key), release.Format.WriteValue(key, keyType));
         if (name.Name.Length - BoundIn(tables).Stored.Prefix.Length > TableLimits.KeyBytes)
-            throw tables.Fail(new($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
+            throw tables.Fail(
+                CommandFailedException.TooLarge($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
             throw tables.Fail(new($"the key {key} of {Name} has a number that is no member of its enum"));
         if (old is not null && tables.Copying?.Seen.Contains(name) == false)
@@ -297,7 +298,7 @@ internal sealed class TableAccess(
             if (!table.Row.KnowsAll && old is not null)
                 StoredJson.Project(json, table.Row, tables.MeetsHidden);
             if (json.Length > TableLimits.RowBytes)
-                throw new CommandFailedException(
+                throw CommandFailedException.TooLarge(
                     $"a row of {Name} has {json.Length} bytes, and the limit is {TableLimits.RowBytes}. Move its "
                     + "collections into a table of their own");
             tables.Replace(table, name, old, new(tables.Catalog.Revision, key, json));

@@ -15,6 +15,9 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
     /// <inheritdoc cref="ReleaseHandover.Request"/>
     public Func<bool> AwaitsHandover { get; set; } = () => false;
 
+    /// <inheritdoc cref="Driver.TurnObserver.HandlerRan"/>
+    public Action<string, double>? OnRan { get; set; }
+
     public override EntryStep Applied => _step;
 
     public override IFeedStep Shown => _rows ??= new(applied(), release);
@@ -45,13 +48,14 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         try
         {
             var message = StoredMessage.Read(entry.Command)
-                ?? throw new CommandFailedException("the bytes are no command of a RaftTableMachine");
+                ?? throw tables.Fail(new("the bytes are no command of a RaftTableMachine"));
             var reply = RunOnce(scope, message, entry.Cause, savepoint);
             var work = scope.PendingWork.At(scope.Stamp?.UtcMs ?? 0);
             var otherBytes = reply.Length + PendingWorkRows.Between(work, work).Sum(TableResult.SizeOf);
             tables.CheckSize(otherBytes);
             TableGrowth.Check(tables, savepoint, work);
             MigrationCopy.In(release, tables)?.Follow(otherBytes);
+            Ran(entry.Command, tables.UsedShare);
             tables.RecordMissedRemovals(otherBytes);
             return new EntryStep(work) { CommandBytes = entry.Command, ReplyBytes = reply };
         }
@@ -62,6 +66,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
 
             // The handler may have turned the real cause into an exception of its own.
             var cause = tables.Obstacle ?? scope.Missing;
+            Ran(entry.Command, tables.UsedShare);
             tables.RollBack(savepoint);
             if (cause is not null)
                 throw cause;
@@ -96,10 +101,15 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         catch
         {
             tables.Rows.ThrowIfDiskFailed();
-            if (tables.Obstacle is { IsTemporary: false } or { TooOld: not null })
+            if (tables.Obstacle is { TooOld: not null })
                 return TypedBytes.Refusal(tables.Obstacle.Message);
             tables.ThrowIfFailed();
             throw;
+        }
+        finally
+        {
+            if (!tables.IsInBackground)
+                Ran(query, tables.UsedShare);
         }
     }
 
@@ -148,6 +158,14 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
 
         receipt?.Keep(written);
         return written;
+    }
+
+    // A name without a handler could be anything, and would become a series of the metric.
+    private void Ran(ReadOnlyMemory<byte> request, double usedShare)
+    {
+        if (usedShare > 0 && TypedBytes.NameIn(request) is { } name
+            && (Handlers.OfCommand(name) is not null || Handlers.OfQuery(request) is not null))
+            OnRan?.Invoke(name, usedShare);
     }
 
     private static IEnumerable<Type> RecordsIn(Shape shape) =>

@@ -118,7 +118,12 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     }
 
     /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
-    public CommandFailedException Fail(CommandFailedException failure) => Obstacle ??= failure;
+    public CommandFailedException Fail(CommandFailedException failure)
+    {
+        if (failure.Kind is { IsFromLibrary: false })
+            failure.Kind = null;                // the application has not written this reason
+        return Obstacle ??= failure;
+    }
 
     /// <summary>The same for a request that needs another release of its sender, or the end of a migration.</summary>
     public CommandFailedException RefuseOnAllNodes(string reason)
@@ -155,16 +160,21 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         var mostRows = Copying is null ? TableLimits.ReadRows : 20 * TableLimits.ReadRows;
         return IsInBackground || (_readRows <= mostRows && _readBytes <= TableLimits.ReadBytes)
             ? row
-            : throw Fail(new(
+            : throw Fail(CommandFailedException.TooLarge(
                 $"the handler reads more than {mostRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
                 + "index or pages, or register a query with inBackground: true"));
     }
+
+    /// <summary>The largest share that the handler has used of its limits for rows and bytes, from 0 to 1.</summary>
+    public double UsedShare => Math.Min(1, Math.Max(
+        Math.Max((double)_readRows / TableLimits.ReadRows, (double)_readBytes / TableLimits.ReadBytes),
+        (double)rows.Changes.Bytes / MaxResultBytes));
 
     /// <summary>Fails if the result would be too large with some more bytes.</summary>
     public void CheckSize(long more = 0)
     {
         if (rows.Changes.Bytes + more > MaxResultBytes)
-            throw Fail(new(
+            throw Fail(CommandFailedException.TooLarge(
                 $"the rows, timers, effects and reply of the command have more than {MaxResultBytes} bytes "
                 + "(raft.max-command-size). Split the work into several commands"));
     }

@@ -46,6 +46,7 @@ internal sealed record TableResult(
     public CommandFailedException? Failure => Outcome == ResultOutcome.Committed ? null
         : new(TypedBytes.ReasonIn(Cause.Command) ?? "")
         {
+            Kind = TypedBytes.FailureIn(Cause.Command).Kind,
             IsTemporary = Outcome != ResultOutcome.Failed,
             TooOld = Outcome != ResultOutcome.NeedsUpgrade ? null
                 : Reply.IsEmpty ? [] : [new NodeId(System.Text.Encoding.UTF8.GetString(Reply.Span))],

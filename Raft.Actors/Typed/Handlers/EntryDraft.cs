@@ -71,7 +71,7 @@ internal readonly struct EntryDraft<TStep>(
 
         if (step.Failure is { } reason)
         {
-            entry = entry with { Command = TypedBytes.Failure(reason) };
+            entry = entry with { Command = EntryRules.FailureFor(leader, reason, step.FailureDetails) };
             return thrown is CommandFailedException { LacksTime: true } && Records
                 ? WithoutCommand(entry with { Cause = EntryCause.Deferred })
                 : new(entry, step, thrown);

@@ -1,3 +1,5 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>The part of an entry that depends on where a state machine keeps its data.</summary>
@@ -31,6 +33,14 @@ internal static class EntryRules
     public static string Short(string reason) =>
         reason.Length > MaxReasonLength ? $"{reason[..MaxReasonLength]}…" : reason;
 
+    /// <summary>What the log gets for a failure. Older nodes could not read its kind.</summary>
+    public static ReadOnlyMemory<byte> FailureFor(ILeaderInputs? leader, string reason, FailureDetails? kind) =>
+        TypedBytes.Failure(reason, leader is { HasSafeDefaults: true } ? kind : null);
+
+    /// <summary>The exception of a handler if the node must log it, or null for a rejection.</summary>
+    public static Exception? FaultIn(Exception? thrown) =>
+        thrown is CommandFailedException { IsFault: false } ? null : thrown;
+
     /// <summary>A timer and an effect end with their entry, also if its command fails.</summary>
     public static TStep Next<TStep>(
         this ICommandRunner<TStep> runner, TStep before, CommandContext context, MachineEntry entry, bool isInLog,
@@ -62,7 +72,7 @@ internal static class EntryRules
         work = work.At(entry.Stamp?.UtcMs ?? 0);
         if (entry.Unhandled is { } unhandled)
             work = work with { Failures = work.Failures.With(unhandled) };
-        var failure = TypedBytes.ReasonIn(command);
+        var (failure, kind) = TypedBytes.FailureIn(command);
         try
         {
             if (failure is null && (entry.Cause == EntryCause.Client || !command.IsEmpty))
@@ -70,18 +80,19 @@ internal static class EntryRules
         }
         catch (CommandFailedException rejected) when (!isInLog)
         {
-            (thrown, failure) = (rejected, Short(rejected.Message));
+            (thrown, failure, kind) = (rejected, Short(rejected.Message), rejected.Kind);
         }
         catch (CommandFailedException rejected)
         {
             // The log of a TypedMachine also has the commands that it has rejected.
             var isUndecided = entry.Cause == EntryCause.Client && !TypedBytes.HasSucceeded(command);
             failure = isUndecided ? rejected.Message : throw TypedBytes.LostWrite(command, rejected);
+            kind = rejected.Kind;
         }
         catch (Exception broken) when (!isInLog)
         {
             // Also a lack of memory: one absurd size in a command would otherwise stop one leader after the other.
-            thrown = broken;
+            (thrown, kind) = (broken, broken is InvalidPageTokenException ? FailureDetails.Invalid : FailureDetails.Bug);
             failure = Short(
                 $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
         }
@@ -89,6 +100,7 @@ internal static class EntryRules
         return runner.WithoutCommand(before, work) with
         {
             Failure = failure,
+            FailureDetails = kind,
             Ordered = entry.Operator is null ? null : entry.Effect,
             IsDeferred = entry.Cause == EntryCause.Deferred,
         };

@@ -12,6 +12,8 @@ internal record EntryStep(PendingWork PendingWork)
     /// <summary>The reason if the command has failed, or null.</summary>
     public string? Failure { get; init; }
 
+    public Protocol.FailureDetails? FailureDetails { get; init; }
+
     /// <summary>The time of day and the seed that the command has used, or null.</summary>
     public Stamp? Stamp { get; init; }
 

@@ -154,7 +154,7 @@ internal sealed record PendingWork
     public PendingWork With(PendingTimer timer)
     {
         if (timer.Name.Length > MaxNameLength)
-            throw new CommandFailedException($"the name of a timer has more than {MaxNameLength} characters");
+            throw CommandFailedException.TooLarge($"the name of a timer has more than {MaxNameLength} characters");
         var rest = WithoutTimer(timer.Name);
         return rest with
         {

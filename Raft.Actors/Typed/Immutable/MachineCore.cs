@@ -55,7 +55,7 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
                 new EntryDraft<MachineStep>(this, this, Ahead, context, leader).Of(MachineEntry.Read(command)),
                 context.Index, leader, Handlers);
         _rehearsed.Add(context, step, Budget.MostBytes());
-        var bug = thrown is CommandFailedException ? null : thrown;
+        var bug = EntryRules.FaultIn(thrown);
         return new Rehearsed(isInLog ? command : entry.Write(), step.ReplyBytes, step.Failure, bug, step.IsDeferred);
     }
 
@@ -63,7 +63,7 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
     {
         Last = _rehearsed.Take(context) ?? Replay(Last, context, command, Records);
         return Last.Failure is { } reason
-            ? throw new CommandFailedException(reason) { IsTemporary = Last.IsDeferred }
+            ? throw new CommandFailedException(reason) { IsTemporary = Last.IsDeferred, Kind = Last.FailureDetails }
             : Last.ReplyBytes;
     }
 
@@ -123,7 +123,8 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
         var command = entry.Command;
         var (handler, read) = Handlers.ReadCommand(command);
         if (read.Value is not IAnyRaftCommand known)
-            return !isInLog ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
+            return !isInLog
+                ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}") { Kind = null }
                 : read.IsUnknown ? throw read.UnreadableCommand()
                 : new MachineStep(before.State, work) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
         // A client of an earlier version does not check this.

@@ -196,8 +196,8 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     /// </exception>
     ReadOnlyMemory<byte> IStateMachine.Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        if (TypedBytes.ReasonIn(command) is { } reason)
-            throw new CommandFailedException(reason);       // the leader is a RaftMachine already
+        if (TypedBytes.FailureIn(command) is ({ } reason, var kind))
+            throw new CommandFailedException(reason) { Kind = kind };   // the leader is a RaftMachine already
         var read = Read(command);
         if (MachineEntry.Read(command).Cause != EntryCause.Client)
             throw new Decoded(null, "it belongs to a timer or an effect of a RaftMachine").UnreadableCommand();

@@ -89,7 +89,12 @@ internal sealed class MetricsText : IDisposable
     private static Series Make(Instrument instrument)
     {
         if (IsHistogram(instrument))
-            return new HistogramSeries(instrument.Unit == "s" ? HistogramBuckets.Seconds : HistogramBuckets.Counts);
+            return new HistogramSeries(instrument.Unit switch
+            {
+                "s" => HistogramBuckets.Seconds,
+                "1" => HistogramBuckets.Shares,
+                _ => HistogramBuckets.Counts,
+            });
         return new NumberSeries(adds: instrument is Counter<long> or Counter<double>);
     }
 

@@ -1,6 +1,9 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
@@ -14,7 +17,7 @@ public sealed class HttpResultSpecs
     private static readonly ReadAnswer Answered = new ReadAnswer.Value(default, 1);
 
     [Fact]
-    public async Task Every_outcome_of_a_command_has_its_status_and_its_reason()
+    public async Task Every_outcome_of_a_command_has_its_status_and_hides_its_reason()
     {
         (CommandAnswer Outcome, int Status)[] errors =
         [
@@ -30,9 +33,9 @@ public sealed class HttpResultSpecs
 
         foreach (var (outcome, status) in errors)
         {
-            var problem = Assert.IsType<ProblemHttpResult>(await Sent(outcome, 0).ToHttpResult(_ => Results.Empty));
-            Assert.Equal((outcome, status), (outcome, problem.StatusCode));
-            Assert.Contains("42", problem.ProblemDetails.Detail, StringComparison.Ordinal);
+            var problem = ProblemIn(await Sent(outcome, 0).ToHttpResult(_ => Results.Empty));
+            Assert.Equal((outcome, status), (outcome, problem.Status));
+            Assert.DoesNotContain("42", problem.Detail, StringComparison.Ordinal);
             Assert.Contains($"{status} ProblemDetails", Described(() => Sent(outcome, 0).ToTypedResult()));
         }
     }
@@ -68,7 +71,57 @@ public sealed class HttpResultSpecs
     {
         var result = await Read(new ReadAnswer.Unavailable(reason), 0).ToHttpResult(_ => Results.Empty);
 
-        Assert.Equal(status, Assert.IsType<ProblemHttpResult>(result).StatusCode);
+        Assert.Equal(status, ProblemIn(result).Status);
+    }
+
+    [Theory]
+    [InlineData(null, 409)]
+    [InlineData("sold-out", 409)]
+    [InlineData(FailureCodes.Invalid, 400)]
+    [InlineData(FailureCodes.Forbidden, 403)]
+    [InlineData(FailureCodes.NotFound, 404)]
+    [InlineData(FailureCodes.Duplicate, 409)]
+    [InlineData(FailureCodes.Unprocessable, 422)]
+    [InlineData(FailureCodes.TooLarge, 500)]
+    [InlineData(FailureCodes.Bug, 500)]
+    public async Task A_code_has_its_status_and_only_the_application_s_text_reaches_the_caller(string? code, int status)
+    {
+        foreach (var isFromLibrary in (bool[])[false, true])
+        {
+            var details = new FailureDetails(code, IsFromLibrary: isFromLibrary);
+            var sent = Sent(new CommandAnswer.Failed(1, 1, "why") { FailureDetails = details }, 0);
+            var read = Read(new ReadAnswer.Unavailable("why") { FailureDetails = details }, 0);
+
+            Assert.All([ProblemIn(await sent.ToHttpResult()), ProblemIn(await read.ToHttpResult())], problem =>
+            {
+                problem.Extensions.TryGetValue("code", out var shown);
+                Assert.Equal((status, code, !isFromLibrary), (problem.Status, shown, problem.Detail == "why"));
+            });
+            Assert.Contains($"{status} ProblemDetails", Described(() => sent.ToTypedResult()));
+            Assert.Contains($"{status} ProblemDetails", Described(() => read.ToTypedResult()));
+        }
+    }
+
+    [Fact]
+    public async Task A_hidden_reason_is_logged_on_one_line_with_the_id_that_the_caller_gets()
+    {
+        using var lines = new LogLines();
+        await using var services =
+            new ServiceCollection().AddLogging(logging => logging.AddProvider(lines)).BuildServiceProvider();
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext { RequestServices = services, Response = { Body = body } };
+        var failed = new CommandAnswer.Failed(1, 1, "ana's\nkey")
+        {
+            FailureDetails = FailureDetails.OfLibrary(FailureCodes.Duplicate, "users.Email"),
+        };
+
+        await (await Sent(failed, 0).ToHttpResult()).ExecuteAsync(context);
+
+        var problem = JsonNode.Parse(body.ToArray())!;
+        Assert.Equal(("duplicate", "users.Email"), ((string?)problem["code"], (string?)problem["index"]));
+        Assert.DoesNotContain("ana", problem.ToJsonString(), StringComparison.Ordinal);
+        var logged = Assert.Single(lines.All, line => line.Contains((string)problem["errorId"]!));
+        Assert.Contains(@"ana's\u000akey", logged, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,13 +131,16 @@ public sealed class HttpResultSpecs
         Assert.Equal(["200 String", "204 Void"], Plain(() => Sent(Committed, 7).ToTypedResult(id => $"{id}")));
         Assert.Equal(["204 Void"], Plain(() => Sent(Committed, new RaftDone()).ToTypedResult()));
         Assert.Equal(
-            ["200 Int32", "400 ProblemDetails", "404 Void", "503 ProblemDetails"],
-            Described(() => Read<int?>(Answered, 7).ToTypedResult()));
+            ["200 Int32", "404 Void"],
+            Described(() => Read<int?>(Answered, 7).ToTypedResult()).Where(response => response[..3] is "200" or "404"));
         Assert.IsType<NoContent>((await Sent(Committed, new RaftDone()).ToTypedResult()).Result);
         Assert.IsType<NotFound>((await Read(Answered, 7).ToTypedResult(_ => (string?)null)).Result);
 
         static IEnumerable<string> Plain(Delegate route) => Described(route).Where(response => response[0] == '2');
     }
+
+    private static ProblemDetails ProblemIn(IResult result) =>
+        Assert.IsType<ProblemDetails>(((IValueHttpResult)result).Value);
 
     private static IEnumerable<string> Described(Delegate route) =>
         RequestDelegateFactory.InferMetadata(route.Method).EndpointMetadata.OfType<ProducesResponseTypeAttribute>()

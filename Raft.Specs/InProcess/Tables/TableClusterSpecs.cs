@@ -281,7 +281,7 @@ public sealed class TableClusterSpecs : IDisposable
             release => release.Answers<Show, string>(_ => throw new FormatException())));
 
         for (var key = 1; key <= 2; key++)
-            Assert.Throws<RaftRequestException>(() => users.Read(new Show(key)));
+            Assert.Throws<CommandFailedException>(() => users.Read(new Show(key)));
 
         Assert.Single(Cluster.Log, line => line.Contains("A query has failed", StringComparison.Ordinal));
     }

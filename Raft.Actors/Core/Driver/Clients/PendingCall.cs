@@ -102,7 +102,8 @@ internal sealed class PendingCall
     {
         CommandAnswer.NoSession lost when IsInDoubt => new CommandAnswer.Unknown(lost.Reason),
         CommandAnswer.Forgotten forgotten => new CommandAnswer.Unknown(forgotten.Reason),
-        CommandAnswer.Refused refused when Request is ClientRead => new ReadAnswer.Unavailable(refused.Reason),
+        CommandAnswer.Refused refused when Request is ClientRead =>
+            new ReadAnswer.Unavailable(refused.Reason) { FailureDetails = refused.FailureDetails },
         CommandAnswer.Refused refused when IsInDoubt => new CommandAnswer.Unknown(refused.Reason),
         RightsChanged when IsInDoubt && Request is IClientRequest<CommandAnswer> =>
             new CommandAnswer.Unknown(RightsChanged.Reason),

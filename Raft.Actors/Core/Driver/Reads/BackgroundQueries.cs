@@ -95,7 +95,7 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
     /// <summary>The caller of a typed query gets no stack trace, and over HTTP not even the reason.</summary>
     private Exception Logged(Exception broken)
     {
-        if (node.Applier.IsRehearsed && broken is not Machines.CommandFailedException
+        if (node.Applier.IsRehearsed && broken is not Machines.CommandFailedException { Kind.IsFromLibrary: false }
             && _throttle.Allows(broken.GetType()))
             thread.Warn("A query has failed. If its input was valid, correct its handler", broken);
         return broken;

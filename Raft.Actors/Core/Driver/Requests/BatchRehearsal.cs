@@ -27,6 +27,8 @@ internal sealed class BatchRehearsal(
 
     bool ILeaderInputs.Records => _ahead!.LibraryLevel >= FeatureLevel.Records;
 
+    bool ILeaderInputs.HasSafeDefaults => _ahead!.LibraryLevel >= FeatureLevel.SafeDefaults;
+
     int ILeaderInputs.MaxCommandBytes => node.Settings.Consensus.MaxCommandBytes;
 
     string? ILeaderInputs.WhyFull => node.DiskRoom.WhyFull;

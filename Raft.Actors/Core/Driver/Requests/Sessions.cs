@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Driver;
@@ -87,9 +88,13 @@ internal sealed class Sessions
     }
 
     /// <summary>Stores the first answer to a command: the result or the failure of the state machine.</summary>
-    public void Store(LogEntry entry, CommandAnswer answer)
+    /// <param name="entry">The command's entry.</param>
+    /// <param name="answer">Its answer.</param>
+    /// <param name="keepsKind">Whether all nodes can read an image with the kind of a failure.</param>
+    public void Store(LogEntry entry, CommandAnswer answer, bool keepsKind = false)
     {
-        Store(StoredAnswer.Of(_sessions[entry.Session], entry.Sequence, answer));
+        var stored = StoredAnswer.Of(_sessions[entry.Session], entry.Sequence, answer);
+        Store(keepsKind ? stored with { Kind = answer.FailureDetails } : stored);
         // This depends only on replicated state, so a node that was restored from an image drops the same answers.
         while (_answerBytes > MaxAnswerBytes)
             DropAnswers(_byAge.First!.Value.Session, _byAge.First.Value.Sequence + 1);
@@ -156,10 +161,11 @@ internal sealed class Sessions
                 BinaryPrimitives.WriteInt64LittleEndian(head, answer.Sequence);
                 BinaryPrimitives.WriteInt64LittleEndian(head[8..], answer.Index);
                 BinaryPrimitives.WriteInt64LittleEndian(head[16..], answer.Term);
-                var length = answer.Result.Length;
+                var written = answer.Written;
+                var length = written.Length;
                 BinaryPrimitives.WriteInt32LittleEndian(head[24..], answer.IsFailure ? ~length : length);
                 writer.Write(head);
-                writer.Write(answer.Result.Span);
+                writer.Write(written.Span);
             }
         }
     }
@@ -178,7 +184,7 @@ internal sealed class Sessions
                 var sequence = reader.ReadInt64();
                 var (index, term, length) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32());
                 var result = reader.ReadBytes(length < 0 ? ~length : length);
-                stored.Add(new StoredAnswer(session, sequence, index, term, result, IsFailure: length < 0));
+                stored.Add(new StoredAnswer(session, sequence, index, term, result, IsFailure: length < 0).Split());
             }
 
             sessions.Add(session);
@@ -220,6 +226,25 @@ internal sealed class Sessions
     private readonly record struct StoredAnswer(
         Session Session, long Sequence, long Index, long Term, ReadOnlyMemory<byte> Result, bool IsFailure)
     {
+        /// <summary>Begins a failure that has a kind. UTF-8 has no such byte, so no reason begins with it.</summary>
+        private const byte HasKind = 0xFF;
+
+        /// <summary>It does not count in the size, so a release that changes a code evicts the same answers.</summary>
+        public FailureDetails? Kind { get; init; }
+
+        /// <summary>The result as an image has it.</summary>
+        public ReadOnlyMemory<byte> Written =>
+            Kind is null ? Result : new CompactWriter().Byte(HasKind).Blob(Kind.Write().Span).Blob(Result.Span).Written;
+
+        /// <summary>The answer whose <see cref="Written"/> is this one's result.</summary>
+        public StoredAnswer Split()
+        {
+            if (!IsFailure || Result.Span is not [HasKind, ..])
+                return this;
+            var from = new CompactReader(Result[1..]);
+            return this with { Kind = FailureDetails.Read(from.Blob()), Result = from.Blob() };
+        }
+
         public static StoredAnswer Of(Session session, long sequence, CommandAnswer answer) => answer switch
         {
             CommandAnswer.Committed done => new(session, sequence, done.Index, done.Term, done.Result, false),
@@ -229,7 +254,7 @@ internal sealed class Sessions
         };
 
         public CommandAnswer ToAnswer() => IsFailure
-            ? new CommandAnswer.Failed(Index, Term, Encoding.UTF8.GetString(Result.Span))
+            ? new CommandAnswer.Failed(Index, Term, Encoding.UTF8.GetString(Result.Span)) { FailureDetails = Kind }
             : new CommandAnswer.Committed(Index, Term, Result);
     }
 

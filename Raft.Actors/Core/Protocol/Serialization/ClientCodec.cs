@@ -43,6 +43,7 @@ internal static class ClientCodec
             {
                 to.Text(1, reasonOf(answer));
                 to.Number(2, (long)answer.Code);
+                to.Bytes(3, answer.FailureDetails?.Write() ?? default);
             },
             from => (T)ReadReason(from, make));
 
@@ -50,17 +51,19 @@ internal static class ClientCodec
     {
         var reason = "";
         var code = RefusalCode.None;
+        FailureDetails? kind = null;
         while (from.Next())
         {
             switch (from.Field)
             {
                 case 1: reason = from.Text(); break;
                 case 2: code = (RefusalCode)from.SmallNumber(); break;
+                case 3: kind = FailureDetails.Read(from.Bytes()); break;
                 default: from.Skip(); break;
             }
         }
 
-        return make(reason) with { Code = code };
+        return make(reason) with { Code = code, FailureDetails = kind };
     }
 
     private static void Write(WireWriter to, ClientCommand command)
@@ -255,12 +258,14 @@ internal static class ClientCodec
         to.Number(1, failed.Index);
         to.Number(2, failed.Term);
         to.Text(3, failed.Reason);
+        to.Bytes(4, failed.FailureDetails?.Write() ?? default);
     }
 
     private static CommandAnswer.Failed ReadFailed(WireReader from)
     {
         long index = 0, term = 0;
         var reason = "";
+        FailureDetails? kind = null;
         while (from.Next())
         {
             switch (from.Field)
@@ -268,11 +273,12 @@ internal static class ClientCodec
                 case 1: index = from.Number(); break;
                 case 2: term = from.Number(); break;
                 case 3: reason = from.Text(); break;
+                case 4: kind = FailureDetails.Read(from.Bytes()); break;
                 default: from.Skip(); break;
             }
         }
 
-        return new CommandAnswer.Failed(index, term, reason);
+        return new CommandAnswer.Failed(index, term, reason) { FailureDetails = kind };
     }
 
     private static void Write(WireWriter to, CommandAnswer.NeedsUpgrade answer)

@@ -29,6 +29,7 @@ public interface IRaftClient<out TMachine>
     /// <summary>
     /// Returns the reply to a query. The reply reflects every command that was acknowledged before the call.
     /// </summary>
+    /// <exception cref="CommandFailedException">The query is invalid, or its handler threw.</exception>
     /// <exception cref="RaftRequestException">The group could not answer. You can send the query again.</exception>
     /// <exception cref="InvalidPageTokenException">The query asks for a page with a wrong token.</exception>
     Task<TReply> Read<TReply>(IRaftQuery<TReply> query, CancellationToken cancel = default);

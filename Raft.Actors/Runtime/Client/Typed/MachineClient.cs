@@ -53,7 +53,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         await TrySend(command, _timeout, cancel).ConfigureAwait(false) switch
         {
             { IsCommitted: true } answer => answer.Value!,
-            { Outcome: CommandAnswer.Failed failed } => throw new CommandFailedException(failed.Reason),
+            { Outcome: CommandAnswer.Failed failed } =>
+                throw new CommandFailedException(failed.Reason) { Kind = failed.FailureDetails },
             var other => throw new RaftRequestException(other.Outcome),
         };
 
@@ -76,6 +77,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
             .ConfigureAwait(false);
         if (answer.HasInvalidPageToken)
             throw new InvalidPageTokenException();
+        if (answer.Outcome is ReadAnswer.Unavailable { FailureDetails: { } kind } failed)
+            throw new CommandFailedException(failed.Reason) { Kind = kind };
         return answer.IsAnswered ? answer.Value! : throw new RaftRequestException(
             shard is not null && answer.Outcome is ReadAnswer.Unavailable silent
                 ? silent with { Reason = $"{shard.Group}: {silent.Reason}" }
@@ -97,7 +100,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var (route, calls) = await Connect(cancel).ConfigureAwait(false);
         var client = shard ?? route.For(query);
         return LacksName(query) is { } problem
-            ? new(new ReadAnswer.Unavailable(problem), default)
+            ? new(new ReadAnswer.Unavailable(problem) { FailureDetails = FailureDetails.Bug }, default)
             : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
     }
 

@@ -17,6 +17,7 @@ public static class RaftShardQueries
     /// </para>
     /// </summary>
     /// <exception cref="RaftRequestException">A shard could not answer. The message names it.</exception>
+    /// <exception cref="CommandFailedException">The query is invalid, or its handler threw.</exception>
     /// <exception cref="InvalidPageTokenException">The query asks for a page with a wrong token.</exception>
     /// <exception cref="ArgumentException">The client is not from this library.</exception>
     public static async Task<IReadOnlyList<TReply>> ReadAll<TReply>(

@@ -57,7 +57,7 @@ internal sealed class TypedCalls(TypedBytes bytes)
             if ((AllowsNullInQueries
                 ? bytes.TryWrite(query, declared, asJson, out var problem)
                 : bytes.TryWriteCommand(query, declared, asJson, out problem)) is not { } written)
-                return new TypedReadAnswer<TReply>(new ReadAnswer.Unavailable(problem), default);
+                return new(new ReadAnswer.Unavailable(problem) { FailureDetails = FailureDetails.Invalid }, default);
             var outcome = await client.Read(options with { Query = written }, Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false);
             if (outcome is not ReadAnswer.Value value)

@@ -11,7 +11,7 @@ public class RoundTripSpecs
     private static readonly Type[] Parts =
     [
         typeof(AppliedLog),
-        typeof(FoundingFacts),
+        typeof(FoundingFacts), typeof(FailureDetails),
         typeof(LogEntry), typeof(ClusterConfiguration), typeof(Member), typeof(SnapshotHeader), typeof(PeerStatus),
         typeof(Divergence), typeof(HashReport), typeof(LostState), typeof(BundleItem),
         typeof(HistoryClaim), typeof(JoinedHistory), typeof(Symptom), typeof(BackupReport),

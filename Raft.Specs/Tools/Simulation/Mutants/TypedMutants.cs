@@ -11,7 +11,7 @@ internal static class TypedMutants
     public static IEnumerable<Mutant> All => new Mutant[]
     {
         new("appends a command that has failed", nameof(EntryDraft<>),
-            "Command = TypedBytes.Failure(reason)", "Command = entry.Command"),
+            "Command = EntryRules.FailureFor(leader, reason, step.FailureDetails)", "Command = entry.Command"),
         new("fails a command that its leader has applied", nameof(MachineCore),
             "entry, isInLog: true", "entry, isInLog: false"),
         new("adopts the rehearsal of a replaced entry", nameof(RehearsedSteps),
