@@ -235,8 +235,10 @@ public sealed class RaftGroupsExtension : IExtension
         Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config);
         settings.Backups.CheckDestination(settings.BackupTarget);
         var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
+        var tokenKey = Protocol.TokenKey.Of(System.Security.Cryptography.RandomNumberGenerator.GetBytes(16));
         recipe = recipe with
         {
+            Settings = settings with { Consensus = settings.Consensus with { NewTokenKey = tokenKey } },
             Shard = recipe.Shard ?? Latest(name)?.Link.Shard,
             TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };

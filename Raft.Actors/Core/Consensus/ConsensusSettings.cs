@@ -3,6 +3,9 @@ namespace Raft.Actors.Consensus;
 /// <summary>The settings of the consensus. <c>reference.conf</c> gives the reason for each default.</summary>
 public sealed record ConsensusSettings
 {
+    /// <summary>The random key that this node gives its group if it leads one that has none.</summary>
+    internal Protocol.TokenKey NewTokenKey { get; init; }
+
     /// <summary>
     /// The time between two heartbeats of a leader. It must be much shorter than <see cref="ElectionTimeoutMin"/>.
     /// </summary>

@@ -79,6 +79,9 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <summary>The library's feature level of the log at the last applied entry.</summary>
     public int LibraryLevel => _members.LibraryLevel;
 
+    /// <summary>The key for page tokens at the last applied entry.</summary>
+    public TokenKey TokenKey => _members.TokenKey;
+
     /// <summary>The memory of the changes that wait for a snapshot, or 0.</summary>
     public long UncommittedBytes => (machine as IDurableStateMachine)?.UncommittedBytes ?? 0;
 
@@ -193,6 +196,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
     /// <param name="refusal">Gives the answer to an exception; null is <see cref="Refusal"/>.</param>
     public ClientAnswer Answer(ReadOnlyMemory<byte> query, Func<Exception, ClientAnswer>? refusal = null)
     {
+        using var tokens = TokenKey.Use();
         try
         {
             return new ReadAnswer.Value(query.IsEmpty ? default : machine.Query(query), Position);
@@ -342,6 +346,7 @@ internal sealed class Applier(IStateMachine machine, MachineAbilities abilities,
             return new CommandAnswer.NeedsUpgrade($"the command needs the feature level {needed} in the log", []);
         var position = PositionOf(_executed = entry.Index);
         using var rules = new EarlierRules(LibraryLevel);
+        using var tokens = TokenKey.Use(readsPlain: true);
         try
         {
             var context = new CommandContext(position, entry.Term, ClockMs)

@@ -124,6 +124,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// </summary>
     internal bool IsOnHold { get; private init; }
 
+    /// <summary>The key for the group's page tokens. It stays the same, also through a restore.</summary>
+    internal TokenKey TokenKey { get; private init; }
+
     /// <summary>The voters that become learners at the end of the membership change. Null if there are none.</summary>
     public ImmutableSortedSet<NodeId>? Demoted { get; }
 
@@ -184,14 +187,21 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>Returns the same configuration with or without the hold.</summary>
     internal ClusterConfiguration WithHold(bool isOn) => With(Epoch, Levels, Base, AwaitedVoters, isOn);
 
+    /// <summary>Returns the same configuration with a key, if it has none and all nodes can store one.</summary>
+    internal ClusterConfiguration OrWith(TokenKey key) =>
+        TokenKey == default && LibraryLevel >= FeatureLevel.SafeDefaults
+            ? With(Epoch, Levels, Base, AwaitedVoters, IsOnHold, key)
+            : this;
+
     /// <summary>Returns these members as the next configuration of a log, which keeps all but its members.</summary>
     internal ClusterConfiguration After(ClusterConfiguration before) => With(
         before.Epoch, before.Levels, before.Base, Voters.Count * 2 > before.AwaitedVoters ? 0 : before.AwaitedVoters,
-        before.IsOnHold);
+        before.IsOnHold, before.TokenKey);
 
     private ClusterConfiguration With(
-        long epoch, FeatureLevel levels, PositionBase start, int awaitedVoters, bool isOnHold) =>
-        (epoch, levels, start, awaitedVoters, isOnHold) == (Epoch, Levels, Base, AwaitedVoters, IsOnHold)
+        long epoch, FeatureLevel levels, PositionBase start, int awaitedVoters, bool isOnHold, TokenKey? key = null) =>
+        (epoch, levels, start, awaitedVoters, isOnHold, key ?? TokenKey)
+            == (Epoch, Levels, Base, AwaitedVoters, IsOnHold, TokenKey)
             ? this
             : new ClusterConfiguration(Members, Voters, Outgoing, Target, Demoted)
             {
@@ -200,6 +210,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
                 Base = start,
                 AwaitedVoters = awaitedVoters,
                 IsOnHold = isOnHold,
+                TokenKey = key ?? TokenKey,
             };
 
     /// <summary>Computes the epoch after a recovery or a restore.</summary>
@@ -234,7 +245,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
 
     /// <inheritdoc/>
     public bool Equals(ClusterConfiguration? other) =>
-        other is not null && Epoch == other.Epoch && Levels == other.Levels
+        other is not null && Epoch == other.Epoch && Levels == other.Levels && TokenKey == other.TokenKey
         && Base == other.Base && AwaitedVoters == other.AwaitedVoters && IsOnHold == other.IsOnHold
         && Members.Values.SequenceEqual(other.Members.Values) && Voters.SetEquals(other.Voters)
         && Outgoing.SetEquals(other.Outgoing)

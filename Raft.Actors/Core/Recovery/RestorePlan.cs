@@ -66,7 +66,7 @@ internal sealed record RestorePlan(
         var configuration = ClusterConfiguration
             .Of(next.Members.Select(one => one with { Incarnation = 0, Levels = default }))
             .In(ClusterConfiguration.EpochAfter(saved.Epoch, mark))
-            .At(saved.Levels.And(new(0, FeatureLevel.Jumps)))
+            .At(saved.Levels.And(new(0, FeatureLevel.Jumps))).OrWith(saved.TokenKey)
             .From(saved.Base, next.AwaitedVoters).WithHold(true);
         var jump = numbering.First(configuration, header.Index, now);
         configuration = configuration.From(saved.Base with { Jump = jump }, next.AwaitedVoters);

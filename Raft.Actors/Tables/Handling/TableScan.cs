@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Buffers.Binary;
-using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Text;
 using Raft.Actors.Protocol;
@@ -107,18 +105,16 @@ internal sealed record TableScan
     {
         byte[] token = [.. new byte[sizeof(uint)], .. last.Name.Span[List.Length..]];
         BinaryPrimitives.WriteUInt32LittleEndian(token, ChecksumOf(token.AsSpan(sizeof(uint))));
-        return Base64Url.EncodeToString(token);
+        return TokenKey.Seal(token);
     }
 
     /// <exception cref="InvalidPageTokenException">The token is not one of this list.</exception>
     public TableScan Beyond(string token)
     {
-        var bytes = new byte[Base64Url.GetMaxDecodedLength(token.Length)];
-        if (Base64Url.DecodeFromChars(token, bytes, out _, out var length) != OperationStatus.Done
-            || length < sizeof(uint)
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(bytes.AsSpan(sizeof(uint)..length)))
+        if (TokenKey.Open(token) is not { Length: >= sizeof(uint) } bytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(bytes.AsSpan(sizeof(uint))))
             throw new InvalidPageTokenException();
-        byte[] last = [.. List, .. bytes.AsSpan(sizeof(uint)..length)];
+        byte[] last = [.. List, .. bytes.AsSpan(sizeof(uint))];
         return IsDescending ? Between(Low, last) : Between([.. last, 0], High);
     }
 

@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Node;
+using Raft.Actors.Protocol;
 using Raft.Actors.Timing;
 using Raft.Testing.Simulation;
 
@@ -95,8 +98,11 @@ public sealed class TestNode
         if (!_groups.Contains(setup.Group))
             _groups.Add(setup.Group);
         var others = _groups.IndexOf(setup.Group);
+        // A seed repeats its page tokens too.
+        var tokenKey = TokenKey.Of(SHA256.HashData(Encoding.UTF8.GetBytes($"{world.Seed} {setup.Group}")));
         return setup with
         {
+            Settings = setup.Settings with { Consensus = setup.Settings.Consensus with { NewTokenKey = tokenKey } },
             Peers = new TestPeers(world.Network, Name, setup.Group),
             Background = (work, to) => Deliver(work(), to),
             ShortTimers = Time,

@@ -27,7 +27,8 @@ internal static class GroupBootstrap
             Kind = EntryKind.Configuration,
             ClockMs = ledger.ClockMs,
             Configuration = ClusterConfiguration.Create(known, [self], target: target)
-                .In(epoch).At(ledger.Configuration.Levels).WithHold(ledger.Configuration.IsOnHold),
+                .In(epoch).At(ledger.Configuration.Levels).WithHold(ledger.Configuration.IsOnHold)
+                .OrWith(ledger.Configuration.TokenKey),
         };
 
         // With priority 0 it would never start an election, and no other node can.

@@ -89,7 +89,7 @@ internal sealed class HistoryIdentity(Replica replica, long random)
         var (members, jump) = (Ledger.Configuration, Ledger.Configuration.Base.Jump);
         if (!isFirst && jump == 0)
             return members.IsOnHold ? first with { Configuration = members } : first;
-        members = members.At(members.Levels.And(replica.Levels.OfNewHistory));
+        members = members.At(members.Levels.And(replica.Levels.OfNewHistory)).OrWith(replica.Settings.NewTokenKey);
         var start = new PositionBase(noOp.Index, Math.Max(jump, members.PositionAt(noOp.Index)));
         return first with { Configuration = jump == 0 ? members : members.From(start, members.AwaitedVoters) };
     }

@@ -84,7 +84,7 @@ internal sealed class LogAppender(
     private void AppendLevel(FeatureLevel level, Turn turn, bool? hold = null)
     {
         var isRaised = hold is null || replica.Levels.MustRaise(level);
-        var next = Ledger.Configuration.At(replica.Levels.WithClass(level))
+        var next = Ledger.Configuration.At(replica.Levels.WithClass(level)).OrWith(replica.Settings.NewTokenKey)
             .WithHold(hold ?? Ledger.Configuration.IsOnHold);
         var kind = !isRaised ? EntryKind.Configuration : level.Library > 0 ? EntryKind.LibraryLevel : EntryKind.Level;
         Append([clock.NewEntry(kind, turn.Now, next)], turn);

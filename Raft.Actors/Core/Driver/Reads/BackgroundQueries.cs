@@ -84,10 +84,18 @@ internal sealed class BackgroundQueries(INodeState node, INodeThread thread, INo
 
     private PreparedQuery? Prepare(ReadOnlyMemory<byte> query)
     {
+        var key = node.Applier.TokenKey;
+        using var tokens = key.Use();
         var run = node.Abilities.QueryLater is { } later ? later(query)
             : node.Machine.QueryInBackground(query) is { } plain ? WithoutPosition(plain) : null;
-        return run is null ? null : new(node.Abilities.KindOf(query) ?? "", node.Applier.Position, run);
+        return run is null ? null : new(node.Abilities.KindOf(query) ?? "", node.Applier.Position, WithKey(key, run));
     }
+
+    private static Func<T> WithKey<T>(TokenKey key, Func<T> run) => () =>
+    {
+        using var tokens = key.Use();
+        return run();
+    };
 
     private static Func<(ReadOnlyMemory<byte>, long)> WithoutPosition(Func<ReadOnlyMemory<byte>> run) =>
         () => (run(), 0);

@@ -93,6 +93,8 @@ internal static class LogCodec
         to.Number(43, configuration.Base.Jump);
         to.Number(44, configuration.Levels.Class);
         to.Number(45, configuration.IsOnHold ? 1 : 0);
+        to.Fixed64(46, configuration.TokenKey.High);
+        to.Fixed64(47, configuration.TokenKey.Low);
         to.Close(start);
     }
 
@@ -104,7 +106,7 @@ internal static class LogCodec
         List<NodeId>? target = null;
         long epoch = 0;
         var (level, library, active, awaited, isOnHold) = (0, 0, 0, 0, false);
-        var start = default(PositionBase);
+        var (start, key) = (default(PositionBase), default(TokenKey));
         List<NodeId> demoted = [];
         while (from.Next())
         {
@@ -124,12 +126,14 @@ internal static class LogCodec
                 case 43: start = start with { Jump = from.Number() }; break;
                 case 44: active = from.SmallNumber(); break;
                 case 45: isOnHold = from.Flag(); break;
+                case 46: key = key with { High = from.Fixed64() }; break;
+                case 47: key = key with { Low = from.Fixed64() }; break;
                 default: from.Skip(); break;
             }
         }
 
         return ClusterConfiguration.Create(members, voters, outgoing, target, demoted)
-            .In(epoch).At(new(level, library) { Class = active }).From(start, awaited).WithHold(isOnHold);
+            .In(epoch).At(new(level, library) { Class = active }).From(start, awaited).WithHold(isOnHold).OrWith(key);
     }
 
     public static void Write(WireWriter to, int field, SnapshotHeader header)

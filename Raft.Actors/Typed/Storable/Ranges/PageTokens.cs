@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Buffers.Text;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -11,8 +10,8 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Writes and reads the tokens of pages. A token has a checksum and the position of a page's last item. The checksum
-/// also covers the shape of the key, the index and the direction, so a token fits no other order. Anyone can forge
-/// one, which only selects another start within the range. Tokens outlive upgrades, so the format never changes.
+/// also covers the shape of the key, the index and the direction, so a token fits no other order. The group's
+/// <see cref="TokenKey"/> encrypts all that. Tokens outlive upgrades, so the format never changes.
 /// </summary>
 /// <remarks>
 /// A position can lie within two prefixes, which then differ in length. So a token has the length of its prefix, in
@@ -35,17 +34,15 @@ internal sealed class PageTokens<TPosition>(IEnumerable<StoredMember> index)
         WriteValue(body, typeof(TPosition), position, ref mark);
         byte[] token = [.. new byte[ChecksumBytes], .. body.Written.Span];
         BinaryPrimitives.WriteUInt32LittleEndian(token, ChecksumOf(body.Written.Span, isDescending));
-        return Base64Url.EncodeToString(token);
+        return TokenKey.Seal(token);
     }
 
     /// <exception cref="InvalidPageTokenException">The token is not one of this order.</exception>
     public TPosition Read(string token, bool isDescending, int? prefixLength = null)
     {
-        var bytes = new byte[Base64Url.GetMaxDecodedLength(token.Length)];
-        if (Base64Url.DecodeFromChars(token, bytes, out _, out var length) != OperationStatus.Done
-            || length < ChecksumBytes)
+        if (TokenKey.Open(token) is not { Length: >= ChecksumBytes } bytes)
             throw new InvalidPageTokenException();
-        var body = bytes.AsMemory(ChecksumBytes..length);
+        var body = bytes.AsMemory(ChecksumBytes);
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(body.Span, isDescending))
             throw new InvalidPageTokenException();
         var reader = new CompactReader(body);

@@ -3,8 +3,8 @@ namespace Raft.Actors.Machines;
 /// <summary>A part of a <see cref="RaftRange{TKey, TItem}"/>. It can be the reply to a query.</summary>
 /// <param name="Items">The items, in the order of the range.</param>
 /// <param name="Next">
-/// The token for the next page, or null on the last one. It needs no escaping in a URL. It is not encrypted, and shows
-/// the key and the indexed property of this page's last item.
+/// The token for the next page, or null on the last one. It needs no escaping in a URL. A handler's token is encrypted,
+/// and fits only its own group or shard.
 /// </param>
 public sealed record RaftPage<T>(RaftList<T> Items, string? Next)
 {
