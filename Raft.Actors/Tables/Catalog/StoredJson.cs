@@ -29,6 +29,32 @@ internal static class StoredJson
     public static ReadOnlyMemory<byte> Complete(ReadOnlyMemory<byte> json, Shape stored, long revision) =>
         Write(to => Complete(to, Parse(json), new(stored, stored, null), revision));
 
+    /// <summary>Removes the properties that were added after a revision, as far as they have their defaults.</summary>
+    public static ReadOnlyMemory<byte> AsOf(ReadOnlyMemory<byte> complete, Shape stored, long revision)
+    {
+        return Write(to => Visit(to, Parse(complete), new(stored, stored, null)));
+
+        void Visit(Utf8JsonWriter to, JsonElement value, Place place)
+        {
+            if (!IsRecord(value, place))
+            {
+                CopyItems(to, value, place, (item, below) => Visit(to, item, below));
+                return;
+            }
+
+            var variant = BeginRecord(to, value, place);
+            foreach (var part in variant.Properties)
+            {
+                if (part.Since > revision && IsDefault(value.GetProperty(part.Name), variant, part))
+                    continue;
+                to.WritePropertyName(part.Name);
+                Visit(to, value.GetProperty(part.Name), variant.Enter(part));
+            }
+
+            to.WriteEndObject();
+        }
+    }
+
     /// <summary>
     /// Removes the properties that the release lacks. Also returns the path of a hidden value, or null. The callback
     /// gets each such path, with the type of its record.

@@ -6,8 +6,9 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The receipt for the <see cref="RaftOnceAttribute"/> key of one command. It has the time of its end, the command and
-/// the reply. A second row sorts the receipts by that time, so a chore finds the expired ones.
+/// The receipt for the <see cref="RaftOnceAttribute"/> key of one command. It has the time of its end, the
+/// <see cref="CommandHash"/> and the reply. Below the level <see cref="FeatureLevel.SafeDefaults"/> it has the command
+/// itself. A second row sorts the receipts by that time, so a chore finds the expired ones.
 /// </summary>
 internal sealed class Receipts(
     TableTransaction tables, Row key, string keyText, StoredMessage command, long clockMs, long keepMs)
@@ -140,13 +141,16 @@ internal sealed class Receipts(
     }
 
     /// <summary>Stores the receipt, after <see cref="Exists"/> has found none that holds.</summary>
-    public void Keep(ReadOnlyMemory<byte> reply)
+    /// <param name="reply">The reply.</param>
+    /// <param name="asHash">Whether all nodes can compare a command with a hash.</param>
+    public void Keep(ReadOnlyMemory<byte> reply, bool asHash = false)
     {
         if (_old is not null)
             tables.Rows.Put(SecondRow(EndOf(_old)));
         var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
         tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written), FormerRow.Of(null));
-        value.Number(Math.Min(command.Revision, tables.Catalog.Revision)).Blob(command.Json.Span).Blob(reply.Span);
+        var revision = Math.Min(command.Revision, tables.Catalog.Revision);
+        value.Number(revision).Blob(asHash ? HashAt(revision) : command.Json.Span).Blob(reply.Span);
         tables.Rows.Put(key.With(value.Written), FormerRow.Of(_old));
     }
 
@@ -175,9 +179,14 @@ internal sealed class Receipts(
 
     private Row SecondRow(long endMs) => Row.Key(TableHead.Receipts, (byte[])[.. EndingAt(endMs), .. key.Name.Span]);
 
+    private byte[] HashAt(long revision) =>
+        CommandHash.Of(command, tables.Binding[MessageKind.Command, command.Name].Stored, revision, key.Name.Span);
+
     /// <summary>Both get the catalog's values for what they lack, so an added property is no difference.</summary>
     private bool IsRepetitionOf(ReadOnlyMemory<byte> first, long revision)
     {
+        if (CommandHash.IsOne(first))
+            return first.Span.SequenceEqual(HashAt(revision));
         var shape = tables.Binding[MessageKind.Command, command.Name].Stored;
         try
         {

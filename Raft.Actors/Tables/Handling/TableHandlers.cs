@@ -156,7 +156,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
                 throw tables.Fail(StoredJson.Unknown($"the property {tables.Unseen!.Min} of a row"));
         }
 
-        receipt?.Keep(written);
+        receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true });
         return written;
     }
 

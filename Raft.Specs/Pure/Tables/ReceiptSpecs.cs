@@ -29,6 +29,20 @@ public sealed class ReceiptSpecs : TableBench
     }
 
     [Fact]
+    public void A_receipt_has_no_values_once_all_nodes_read_a_hash_and_an_earlier_one_still_holds()
+    {
+        HasSafeDefaults = false;
+        Send(new Pay("earlier", 4111));
+        HasSafeDefaults = true;
+        Send(new Pay("later", 5500.50m));
+
+        Assert.Equal((true, false), (Stores("4111"), Stores("5500")));
+        Assert.Equal((1, 2), (Send(new Pay("earlier", 4111)), Send(new Pay("later", 5500.5m))));
+        foreach (var amount in (decimal[])[55005, 550.05m, -5500.5m])
+            Assert.Contains("with other values", Fails(() => Send(new Pay("later", amount))));
+    }
+
+    [Fact]
     public void An_added_property_does_not_make_a_repetition_look_different()
     {
         Send(new Pay("old", 5));

@@ -102,7 +102,7 @@ public abstract class TableBench : ILeaderInputs
 
     public bool HasFormerRows { get; set; } = true;
 
-    /// <summary>The level of the log for the next deployment.</summary>
+    /// <summary>The level of the log for receipts, and for the next deployment.</summary>
     public bool HasSafeDefaults { get; set; } = true;
 
     bool ILeaderInputs.Records => true;

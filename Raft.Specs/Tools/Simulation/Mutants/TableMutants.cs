@@ -61,7 +61,7 @@ internal static class TableMutants
         new("tables: times with offsets sort by their local time", nameof(KeyBytes),
             "GetDateTimeOffset().UtcTicks", "GetDateTimeOffset().Ticks") { Spec = nameof(TableOrderSpecs) },
         new("tables: a repeated command runs again", nameof(TableHandlers),
-            "receipt?.Keep(written);", "") { Spec = Simulated },
+            "receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true });", "") { Spec = Simulated },
         new("tables: an expired receipt takes its successor along", nameof(Receipts),
             "tables.Rows.Put(SecondRow(EndOf(_old)));", "_old = null;") { Spec = Once },
     ];
