@@ -232,7 +232,7 @@ public sealed class RaftGroupsExtension : IExtension
     {
         var (name, settings) = (recipe.Group, recipe.Settings);
         CheckIsFree(name);
-        Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config);
+        Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config, settings.Secret is not null);
         settings.Backups.CheckDestination(settings.BackupTarget);
         var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
         var tokenKey = Protocol.TokenKey.Of(System.Security.Cryptography.RandomNumberGenerator.GetBytes(16));

@@ -129,7 +129,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
             akka.remote.use-passive-connections = off
             {{RemotingAdvice.Dispatcher}} = {{Node.DirectDispatcher.Path}}
             """,
-            HoconAddMode.Append);
+            HoconAddMode.Append).AddHocon(PeerGuard.Settings, HoconAddMode.Append);
         if (!AkkaTls.Searches(options.ToConfig().GetConfig($"{AkkaTls.Section}.certificate")))
             akka.WithRaftTransport();
         // The groups share the port, whichever of them starts first.
@@ -138,6 +138,7 @@ internal sealed class HostedSystem(IServiceProvider provider, ILoggerFactory log
         HostedNodes.Configure(akka, options, isFirst: true);
         PeerPort.Check(akka.Configuration.Value, options);
         var system = ActorSystem.Create("raft", akka.Configuration.Value);
+        PeerSecurity.Of(system).IsGuarded = true;
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
         return system;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
-using Akka.Event;
 using Akka.Hosting;
 using Akka.Serialization;
 using Raft.Actors.Configuration;
@@ -22,7 +21,10 @@ internal static class PeerPort
     /// <exception cref="RaftConfigException">A file for TLS is missing or cannot be used.</exception>
     public static AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, RaftGroupOptions options)
     {
-        foreach (var (key, value) in new PeerSettings(options.ToConfig()).Written)
+        var own = new PeerSettings(options.ToConfig());
+        if (own.IsTrusted)
+            akka.AddHocon($"{PeerSettings.TrustKey} = on", HoconAddMode.Prepend);
+        foreach (var (key, value) in own.Written)
             akka.AddHocon($"{key} = {HoconText.Quote(value)}", HoconAddMode.Prepend);
         var peers = new PeerSettings(akka.Configuration.GetOrElse(Config.Empty));
         _ = peers.ReadTls();
@@ -33,22 +35,20 @@ internal static class PeerPort
     /// <exception cref="RaftConfigException">The port is in use.</exception>
     public static void Check(Config config, RaftGroupOptions options)
     {
-        if (ProblemOf(config, options, mayShare: true) is { } problem)
+        if (ProblemOf(config, options) is { } problem)
             throw problem;
     }
 
     /// <summary>
     /// The same inside <c>AddAkka</c>, where a later call can still choose another port. So a port in use is checked
     /// again with the final settings, by the only code of a user that runs before Akka.Remote binds: the factory of a
-    /// serializer. It returns one that each system has anyway. A port that Akka's transport can share gets a warning,
-    /// because such a program has always started.
+    /// serializer. It returns one that each system has anyway.
     /// </summary>
     /// <returns>Whether the settings have a port yet.</returns>
     public static bool Check(AkkaConfigurationBuilder akka, RaftGroupOptions options)
     {
-        if (ProblemOf(akka.Configuration.Value, options, mayShare: false) is { } problem)
+        if (ProblemOf(akka.Configuration.Value, options) is not null)
         {
-            var address = AddressOf(akka.Configuration.Value);
             var isChecked = false;
             akka.WithCustomSerializer("raft-port-check", [], system =>
             {
@@ -58,26 +58,18 @@ internal static class PeerPort
                 isChecked = true;
                 return new NullSerializer(system);
             });
-            akka.WithActors((system, _) =>
-            {
-                if (AddressOf(system.Settings.Config) == address)
-                    system.Log.Warning("{0}. Until then, the connections of peers go to either", problem.Message);
-            });
         }
 
         return akka.Configuration.Value.HasPath($"{Section}.port");
     }
 
-    private static string AddressOf(Config config) =>
-        $"{config.GetString($"{Section}.hostname", "")}:{config.GetString($"{Section}.port")}";
-
-    private static RaftConfigException? ProblemOf(Config config, RaftGroupOptions options, bool mayShare)
+    private static RaftConfigException? ProblemOf(Config config, RaftGroupOptions options)
     {
         var tcp = config.GetConfig(Section) ?? Config.Empty;
         var peers = new PeerSettings(config);
         var host = peers.Host(tcp);
         var port = peers.Port() ?? (int.TryParse(tcp.GetString("port", ""), out var akkas) ? akkas : 0);
-        if (port is <= 0 or > IPEndPoint.MaxPort || !IsInUse(host, port, tcp, mayShare))
+        if (port is <= 0 or > IPEndPoint.MaxPort || !IsInUse(host, port, tcp))
             return null;
         var (key, value) = options.Node is { } node && options.Members.TryGetValue(node, out var member)
             && MemberRules.EndPoint(member)?.Port == port
@@ -87,8 +79,8 @@ internal static class PeerPort
             key, value, $"port {port} on {host} is in use by another process. Stop that one, or choose another port");
     }
 
-    /// <summary>Any other failure is left to the transport. On Unix, Akka's own can share a port with itself.</summary>
-    private static bool IsInUse(string host, int port, Config tcp, bool mayShare)
+    /// <summary>Any other failure is left to the transport. On Unix, Akka's own would share the port silently.</summary>
+    private static bool IsInUse(string host, int port, Config tcp)
     {
         try
         {
@@ -96,9 +88,6 @@ internal static class PeerPort
             using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             if (address.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
-            var isOurs = tcp.GetString("transport-class", "").Contains(nameof(RaftTcpTransport));
-            if (mayShare && !isOurs && !OperatingSystem.IsWindows())
-                socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             socket.Bind(new IPEndPoint(address, port));
             return false;
         }

@@ -17,6 +17,8 @@ internal sealed class SettingsSection
     /// <summary>The options that are not settings of the library.</summary>
     private const string HostOptions = "data-folder = \"\", hocon = \"\", transfer-timeout = 3s";
 
+    private const int MostLevels = 32;
+
     /// <summary>What <c>Bind</c> can set.</summary>
     private static readonly string[] Bound = ["node", "members", "dataFolder", "hocon", "transferTimeout"];
 
@@ -51,7 +53,8 @@ internal sealed class SettingsSection
         return config.IsEmpty ? [] : Below([], config.Root);
 
         IEnumerable<(string, string)> Below(string[] path, HoconValue value) =>
-            path.Length > 1 && value.IsObject() && value.GetObject().Items.ContainsKey("class") ? []    // a plug-in
+            path.Length > MostLevels ? [("hocon", "refers to itself, as ${?NAME} does. Write the value")]
+            : path.Length > 1 && value.IsObject() && value.GetObject().Items.ContainsKey("class") ? []    // a plug-in
             : value.IsObject() ? value.GetObject().Items.SelectMany(item => Below([.. path, item.Key], item.Value))
             : path.Length > 0 && known.ProblemOf(path, isSection: false) is { } problem
                 ? [(string.Join('.', path), problem)]

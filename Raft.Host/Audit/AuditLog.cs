@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Raft.Actors.Security;
 using Raft.Actors.Storage;
-using Raft.Host.Security;
 
 namespace Raft.Host.Audit;
 
@@ -91,7 +90,7 @@ internal sealed class AuditLog : IAsyncDisposable
 
     private FileStream Open()
     {
-        PrivateFile.MakeFolder(_settings.Folder);
+        DurableFile.MakePrivateFolder(_settings.Folder);
         var file = OwnFile.Open(PathOf(0), FileMode.OpenOrCreate, FileShare.Read);
         if (file.Length == 0)
             return file;

@@ -1,7 +1,7 @@
 using Raft.Actors.Security;
+using Raft.Actors.Storage;
 using Raft.AspNetCore;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Demo;
 
@@ -22,7 +22,7 @@ internal sealed class DemoAddress(string data) : IDisposable
     /// <exception cref="UsageException">Another demo uses the folder.</exception>
     public void Publish(DemoAccess access, string origin)
     {
-        PrivateFile.MakeFolder(data);
+        DurableFile.MakePrivateFolder(data);
         try
         {
             _lock = OwnFile.Open(Path.Combine(data, "demo.lock"), FileMode.OpenOrCreate);

@@ -5,6 +5,10 @@
 -->
 <linker>
   <assembly fullname="Raft.Host"><type fullname="Raft.Host.*"><method name=".ctor" /></type></assembly>
+  <assembly fullname="Raft.Actors">
+    <type fullname="Raft.Actors.Remoting.No*"><method name=".ctor" /></type>
+    <type fullname="Raft.Actors.Remoting.SafeMiscMessageSerializer"><method name=".ctor" /></type>
+  </assembly>
   <assembly fullname="Akka.Remote">
     <type fullname="Akka.*"><method name=".ctor" /></type>
     <type fullname="Akka.Remote.Transport.DotNetty.*" preserve="methods" />

@@ -1,7 +1,6 @@
 using Raft.Actors.Driver;
 using Raft.Actors.Storage;
 using Raft.Host.Configuration;
-using Raft.Host.Security;
 
 namespace Raft.Host.Nodes;
 
@@ -114,7 +113,7 @@ internal sealed class DataFolder : IDisposable
         UnlockedJournal.RefuseIfOpen(path);
         try
         {
-            PrivateFile.MakeFolder(path);
+            DurableFile.MakePrivateFolder(path);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {

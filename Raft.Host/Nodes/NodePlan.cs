@@ -127,7 +127,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
     /// <summary>Every setting, with its default.</summary>
     public static Config Reference() => ConfigurationFactory
         .FromResource("Raft.Host.reference.conf", typeof(NodePlan).Assembly)
-        .WithFallback(RaftSettings.DefaultConfig());
+        .WithFallback(Actors.Remoting.PeerGuard.Settings).WithFallback(RaftSettings.DefaultConfig());
 
     // A path in a file is relative to that file, not to the folder in which the node is started.
     private static Config Beside(ConfigSource source, Config config)

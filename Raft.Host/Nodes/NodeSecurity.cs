@@ -108,16 +108,12 @@ internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerCertificates? 
                 "anyone who reaches this address could read and write everything: "
                     + $"set {HttpSection} with raft.host.http.tokens or client certificates, or {Acceptance} = on");
         course?.RefuseIfOpen(hasRights, Acceptance);
-        var secured = raft.Secret is not null && (Peers is not null || HasOwnTls(config));
-        if (!secured && !HostNames.IsLoopback(host.Listening.Host))
-            throw new RaftConfigException(
-                new ListenAddresses(config).HostKey,
-                $"{host.Listening.Host}:{host.Listening.Port}",
-                $"anyone who reaches this address could write into the log: set {PeerSection} and raft.secret, "
-                    + $"or {Acceptance} = on");
+        PeerGuard.RefuseIfOpen(
+            (new ListenAddresses(config).HostKey, host.Listening.Host, host.Listening.Port),
+            raft.Secret is not null && Peers is not null, PeerSection, Acceptance);
     }
 
-    /// <summary>Warnings about weak security; a sentence each, for the node's console.</summary>
+    /// <summary>Makes the files with secrets private, and returns warnings for the node's console.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="host">Where the node listens.</param>
     /// <param name="raft">Whether it has a secret.</param>
@@ -125,23 +121,17 @@ internal sealed record NodeSecurity(IReloaded<HttpTls>? Http, PeerCertificates? 
     {
         foreach (var key in Secrets)
         {
-            if (TextFile.WarningIfOpen(config.GetString(key) ?? "", key) is { } open
-                && (key != TokenFile.Key || Tokens.File!.IsReadable))
+            if ((key != TokenFile.Key || Tokens.File?.IsReadable == true)
+                && TextFile.KeepSecret(config, key) is { } open)
                 yield return open;
         }
         foreach (var cut in Certificates(host.Remoting.Host).Select(one => one.CutList).OfType<string>())
             yield return $"{cut}: copy it again";
-        if (raft.Secret is not null && Peers is null && !HasOwnTls(config)
-            && !HostNames.IsLoopback(host.Listening.Host))
+        if (raft.Secret is not null && Peers is null && !HostNames.IsLoopback(host.Listening.Host))
             yield return $"raft.secret without {PeerSection}: anyone who can listen to this network can read the "
                 + "nodes' messages, "
                 + "and can send a client's command again";
     }
-
-    // TLS in Akka's own settings replaces raft.host.peers.tls.
-    private static bool HasOwnTls(Config config) =>
-        config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl")
-        && !config.GetBoolean("akka.remote.dot-netty.tcp.ssl.suppress-validation");
 
     private static IReloaded<HttpTls> HttpTlsOf(Config config, TlsFiles files)
     {

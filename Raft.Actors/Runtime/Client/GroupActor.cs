@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Machines;
@@ -116,13 +115,11 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     private void Accept(object message)
     {
         var problem = "the state machine of this group is no TypedMachine: send a ClientCommand or a ClientRead";
-        // Akka's JSON needs the JIT, so a native program leaves out the check of its members.
         if (_requests?.Wrap(message, out problem) is not { } request)
             Refuse(problem);
-        else if (RuntimeFeature.IsDynamicCodeSupported && _checksSenders && Sender.IsRemote()
-            && AkkaFormat.Of(Context.System).DoubtfulMemberOf(TypedRequests.ContentOf(request)) is { } member)
-            Refuse($"{member} is zero, as it is from a sender with an older version, because Akka's JSON knows no "
-                + "defaults. Send this message with TypedClient.ProxyProps");
+        else if (_checksSenders && Sender.IsRemote())
+            Refuse("it comes from another process, and Akka's JSON silently drops or zeroes the properties that one of "
+                + "two releases lacks. Send it through a local proxy from ProxyProps");
         else if (PendingLike(request) >= MaxPending)
             Reply(Sender, _requests.NotSent(request, $"{MaxPending} requests are waiting already", isBusy: true));
         else

@@ -59,6 +59,10 @@ internal static class AkkaTls
         }
     }
 
+    /// <summary>Whether the application itself decides which certificates are those of its peers.</summary>
+    public static bool HasValidator(ActorSystem system) =>
+        system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true, Value.CustomValidator: not null };
+
     /// <summary>Whether the settings search a store or a folder for the certificate, which only Akka can do.</summary>
     public static bool Searches(Config? certificate) => certificate is not null
         && (certificate.GetBoolean("use-thumbprint-over-file") || certificate.GetString("common-name", "").Length > 0);

@@ -40,13 +40,15 @@ internal sealed class HandshakeWatch(PeerSockets sockets, PeerHandshake tls)
             _due.TryAdd(HostOf(remote), null);
     }
 
-    public async Task Run(Func<bool> isStopped)
+    /// <summary>Watches the files until the transport stops, and lets it check its connections at each tick.</summary>
+    public async Task Run(Func<bool> isStopped, Action closeRevoked)
     {
         var files = tls.Files!();
         for (var ticks = 0L; !isStopped(); ticks++)
         {
             await Task.Delay(Tick).ConfigureAwait(false);
             (var before, files) = (files, tls.Files());
+            closeRevoked();
             if (files != before || (!_due.IsEmpty && ticks % RetryTicks == 0))
                 await TryDue(isReloaded: files != before).ConfigureAwait(false);
         }

@@ -69,7 +69,7 @@ internal sealed class PeerHandshake(
         PeerStream network, Address remote, bool isClient, ILoggingAdapter log, CancellationToken limit)
     {
         network.Yields = true;
-        var stream = new SslStream(network);
+        var stream = new Checked(network);
         string? problem = null, shown = null;
         try
         {
@@ -121,10 +121,19 @@ internal sealed class PeerHandshake(
         bool Check(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
             shown = NameOf(certificate);
+            stream.Chain =
+            [
+                .. (chain?.ChainPolicy.ExtraStore ?? []).Prepend(certificate).OfType<X509Certificate2>()
+                    .Select(one => X509CertificateLoader.LoadCertificate(one.RawData)),
+            ];
             return (!isClient && !isMutual)
                 || (problem = problemOf(certificate as X509Certificate2, chain, errors, remote)) is null;
         }
     }
+
+    /// <summary>Whether the other end of an open stream has shown a certificate that is revoked by now.</summary>
+    public bool IsRevoked(Stream open) =>
+        open is Checked { Chain: var chain } && Files?.Invoke().Nodes is { } trust && chain.Any(trust.Revoked.Has);
 
     private SslStreamCertificateContext OwnCertificate()
     {
@@ -133,6 +142,12 @@ internal sealed class PeerHandshake(
             _shown = shown = new(
                 now.Certificate, SslStreamCertificateContext.Create(now.Certificate, now.Between, offline: true));
         return shown!.Context;
+    }
+
+    private sealed class Checked(Stream network) : SslStream(network)
+    {
+        /// <summary>Copies of the certificates that the other end has sent.</summary>
+        public X509Certificate2[] Chain { get; set; } = [];
     }
 
     private sealed record Shown(X509Certificate2 Certificate, SslStreamCertificateContext Context);

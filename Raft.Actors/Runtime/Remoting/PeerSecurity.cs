@@ -34,7 +34,14 @@ internal sealed class PeerSecurity
     /// <summary>Set by a transport whose certificates can change; otherwise null.</summary>
     public HandshakeWatch? Handshakes { get; set; }
 
+    /// <summary>Whether the library has created the system, so that the <see cref="PeerGuard"/> applies.</summary>
+    public bool IsGuarded { get; set; }
+
     private Address Address => _system.Provider.DefaultAddress;
+
+    private string Host => _followed.Host(_system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+
+    private bool IsTrusted => new PeerSettings(_system.Settings.Config).IsTrusted;
 
     public static PeerSecurity Of(ActorSystem system) => OfSystems.GetValue(system, one => new(one));
 
@@ -47,16 +54,18 @@ internal sealed class PeerSecurity
         if (_tls is null)
             return null;
         _tls.WhenChanged(LogChange);
-        if (TextFile.WarningIfOpen(_tls.Files.PathOf("key"), $"{PeerSettings.TlsSection}.key") is { } open)
-            _log.Warning("The key for peers is not private, because {0}", open);
+        KeepSecret(_system.Settings.Config, $"{PeerSettings.TlsSection}.key");
         return PeerHandshake.Of(_tls.Identity, _tls.Nodes, PeerSettings.TlsSection);
     }
 
-    /// <summary>Refuses a node whose settings the port does not follow.</summary>
+    /// <summary>Refuses a node whose settings the port does not follow, or whose port is open to strangers.</summary>
     /// <param name="config">The whole configuration of the node.</param>
-    /// <exception cref="RaftConfigException">A setting has had no effect, or a seed node lacks TLS.</exception>
-    public void Check(Config config)
+    /// <param name="hasSecret">Whether the node has a secret.</param>
+    /// <exception cref="RaftConfigException">The message names the setting to correct.</exception>
+    public void Check(Config config, bool hasSecret)
     {
+        KeepSecret(config, "raft.secret.file");
+        KeepSecret(config, "raft.secret.also-accept-file");
         if (!Address.HasGlobalScope)
             return;
         foreach (var (key, wanted) in new PeerSettings(config).Written)
@@ -74,6 +83,10 @@ internal sealed class PeerSecurity
                 .FirstOrDefault(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)) is { } plain)
             throw new RaftConfigException(
                 Seeds, plain, $"with {PeerSettings.TlsSection}, an address must begin with {Address.Protocol}://");
+        if (IsGuarded && !IsTrusted)
+            PeerGuard.RefuseIfOpen(
+                (PeerSettings.HostKey, Host, _followed.Port() ?? Address.Port ?? 0), hasSecret && _tls is not null,
+                PeerSettings.TlsSection, PeerSettings.TrustKey);
     }
 
     /// <summary>
@@ -106,16 +119,20 @@ internal sealed class PeerSecurity
 
     private void WarnIfOpen()
     {
-        var config = _system.Settings.Config;
         // The program has settings of its own, and opens such a port only if its operator accepts the risk.
-        if (Address.Protocol != "akka.tcp" || config.HasPath("raft.host.peers"))
+        if (!Address.HasGlobalScope || _system.Settings.Config.HasPath("raft.host.peers") || IsTrusted
+            || HostNames.IsLoopback(Host) || AkkaTls.HasValidator(_system))
             return;
-        var host = _followed.Host(config.GetConfig("akka.remote.dot-netty.tcp"));
-        if (!HostNames.IsLoopback(host))
-            _log.Warning(
-                "The port for peers listens on {0} without TLS. Anyone who reaches it can stop the actors of this "
-                + "process, even with raft.secret, and anyone on the network can read its messages. Set certificate, "
-                + "key and authority in {1}", host, PeerSettings.TlsSection);
+        _log.Warning(
+            "The port of your actor system listens on {0} without TLS of the cluster's own CA. Anyone who reaches it "
+            + "can stop the actors of this process, even with raft.secret. Set certificate, key and authority in {1}",
+            Host, PeerSettings.TlsSection);
+    }
+
+    private void KeepSecret(Config config, string key)
+    {
+        if (TextFile.KeepSecret(config, key) is { } open)
+            _log.Warning("A secret was not safe, because {0}", open);
     }
 
     private void LogChange(string? problem)

@@ -15,6 +15,8 @@ internal sealed class PeerSettings(Config config)
 
     public const string HostKey = "raft.peers.host", PortKey = "raft.peers.port", TlsSection = "raft.peers.tls";
 
+    public const string TrustKey = "raft.peers.trusted-network";
+
     private static readonly string[] TlsKeys =
         [$"{TlsSection}.certificate", $"{TlsSection}.key", $"{TlsSection}.authority", $"{TlsSection}.revoked"];
 
@@ -22,6 +24,10 @@ internal sealed class PeerSettings(Config config)
     public IReadOnlyDictionary<string, string> Written { get; } = TlsKeys.Append(HostKey).Append(PortKey)
         .Select(key => (Key: key, Value: config.GetString(key, "") ?? ""))
         .Where(one => one is not ((_, "") or (PortKey, "0"))).ToDictionary();
+
+    /// <summary>Whether the operator says that all who reach the port may read and write everything.</summary>
+    /// <exception cref="RaftConfigException">The setting is not valid.</exception>
+    public bool IsTrusted => config.HasPath(TrustKey) && new SettingsReader(config).Switch(TrustKey);
 
     // Any key counts, so that a missing one is an error and not a port without TLS.
     private bool HasTls => TlsKeys.Any(Written.ContainsKey);

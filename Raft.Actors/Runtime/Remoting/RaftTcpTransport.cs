@@ -78,7 +78,7 @@ public class RaftTcpTransport : Transport
             _log.Info("The port for peers is bound to {0}. Its public address is {1}", bound, _local);
         var listener = new TaskCompletionSource<IAssociationEventListener>();
         _ = Accept(_server, listener.Task);
-        _ = _handshakes?.Run(() => _isStopped);
+        _ = _handshakes?.Run(() => _isStopped, CloseRevoked);
         return (_local, listener);
     }
 
@@ -225,6 +225,16 @@ public class RaftTcpTransport : Transport
         Stream stream, Address remote, Func<PeerConnection, PeerGreeting, Task<bool>> admits) =>
         new(_local, remote, stream, _sockets, _log, () => Close(stream), admits, peer => System.EventStream.Publish(
             new BytesMoving(new Address($"akka.{SchemeIdentifier}", peer.System, peer.Host, peer.Port))));
+
+    // Only a revocation ends a connection. After a slip with a new CA, the open ones keep the cluster running.
+    private void CloseRevoked()
+    {
+        foreach (var stream in _open.Keys.Where(_tls!.IsRevoked))
+        {
+            _log.Warning("A connection to a peer is closed, because its certificate is revoked");
+            Close(stream);
+        }
+    }
 
     private void Close(Stream stream)
     {

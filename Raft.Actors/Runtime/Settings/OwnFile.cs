@@ -7,6 +7,7 @@ namespace Raft.Actors.Security;
 internal static class OwnFile
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
     /// <summary>Opens a file for reading and writing. Only its owner can read a new one.</summary>
     public static FileStream Open(string path, FileMode mode, FileShare share = FileShare.None)
@@ -26,21 +27,28 @@ internal static class OwnFile
         return file;
     }
 
+    /// <summary>Whether every user of the machine has some access to a file or a folder.</summary>
+    public static bool IsPublic(string path) =>
+        !OperatingSystem.IsWindows() && Path.Exists(path) && (File.GetUnixFileMode(path) & Others) != 0;
+
     /// <summary>
-    /// Leaves a file to its owner if everyone can read it. Any other mode is an operator's choice. This does not open
-    /// the file, because closing it would release the locks that SQLite holds in this process.
+    /// Leaves a public file or folder to its owner. Any other mode is an operator's choice. This does not open the
+    /// file, because closing it would release the locks that SQLite holds in this process.
     /// </summary>
-    public static void Restrict(string path)
+    /// <returns>
+    /// False if it stays public: only its owner can change the mode, and some file systems have one for all files.
+    /// </returns>
+    public static bool Restrict(string path)
     {
         try
         {
-            if (!OperatingSystem.IsWindows() && File.Exists(path)
-                && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead))
-                File.SetUnixFileMode(path, Owner);
+            if (!OperatingSystem.IsWindows() && IsPublic(path))
+                File.SetUnixFileMode(path, File.GetUnixFileMode(path) & (Owner | UnixFileMode.UserExecute));
+            return !IsPublic(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Only its owner can change the mode, and some file systems have one mode for all files.
+            return false;
         }
     }
 

@@ -1,3 +1,6 @@
+using Akka.Configuration;
+using Raft.Actors.Security;
+
 namespace Raft.Actors.Configuration;
 
 /// <summary>Reads small files that a setting or an option names.</summary>
@@ -36,16 +39,21 @@ internal static class TextFile
     public static IEnumerable<string> Lines(string path, Func<string, Exception> wrong) =>
         Read(path, wrong).Split(["\r\n", "\r", "\n"], StringSplitOptions.TrimEntries);
 
-    /// <summary>A warning if every user of the machine can read a file with a secret; otherwise null.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="key">The setting that names it.</param>
-    public static string? WarningIfOpen(string path, string key)
+    /// <summary>Makes a file with a secret private. Returns a warning if it was not; otherwise null.</summary>
+    /// <param name="config">The whole configuration.</param>
+    /// <param name="key">The setting that names the file, if it is set.</param>
+    /// <exception cref="RaftConfigException">Every user of the machine can still read it.</exception>
+    public static string? KeepSecret(Config config, string key)
     {
         // A container has no other users, and every user can read its volumes.
-        var inContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";
-        return !inContainer && !OperatingSystem.IsWindows() && File.Exists(path)
-            && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead)
-                ? $"every user of this machine can read {path} ({key}): chmod 600 it"
-                : null;
+        if (Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true"
+            || config.GetString(key, "") is not { Length: > 0 } path || !File.Exists(path) || !OwnFile.IsPublic(path))
+            return null;
+        return OwnFile.Restrict(path)
+            ? $"every user of this machine could read {path} ({key}), so it is now private. Replace it if you do not "
+                + "trust them"
+            : throw new RaftConfigException(
+                key, path,
+                $"every user of this machine can read it: chown it to {Environment.UserName}, and chmod 600 it");
     }
 }

@@ -152,6 +152,14 @@ internal static class DurableFile
         SyncFolderOf(path);
     }
 
+    /// <summary>Creates a folder, and restricts an existing one as far as this process can.</summary>
+    /// <remarks>A volume may belong to another user. The files in it are private all the same.</remarks>
+    public static void MakePrivateFolder(string path)
+    {
+        MakeFolder(path);
+        _ = OwnFile.Restrict(path);
+    }
+
     /// <summary>Creates a folder and its missing parents. The rights of an existing one do not change.</summary>
     /// <param name="path">The folder.</param>
     /// <param name="isPrivate">Whether only its owner can use it. Parents get the usual rights.</param>

@@ -67,6 +67,7 @@ internal sealed class EventTable : IDisposable
         _system = system;
         var names = TableNames.Journal;
         _file = SqliteFile.Open(config, Section, file => file.Run((names = TableNames.OfJournal(file)).In(Create)));
+        _file.WarnIfPublic(system.Log);
         _names = names;
         _pageBytes = _file.PageBytes();
         _file.Run($"PRAGMA cache_spill = {MostUnwrittenBytes / _pageBytes}");

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Event;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
 using Raft.Actors.Driver;
@@ -119,6 +120,15 @@ internal static class SqliteFile
         return connection;
     }
 
+    /// <summary>Says if <see cref="Open"/> could not make a file private. The data must stay usable there.</summary>
+    public static void WarnIfPublic(this SqliteConnection file, ILoggingAdapter log)
+    {
+        if (OwnFile.IsPublic(file.DataSource))
+            log.Warning(
+                "Every user of this machine has access to {0}, and the node cannot change its mode. Give it to the "
+                + "user {1}, or mount its file system with a private mode", file.DataSource, Environment.UserName);
+    }
+
     /// <summary>Opens the file and creates missing tables.</summary>
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
     /// <param name="section">The default path of these settings, for error messages.</param>
@@ -146,7 +156,7 @@ internal static class SqliteFile
             connection.Open();
             // SQLite gives the files that it creates beside the database the mode of that.
             foreach (var ending in connection.DataSource.Length > 0 ? Companions.Prepend("") : [])
-                OwnFile.Restrict(connection.DataSource + ending);
+                _ = OwnFile.Restrict(connection.DataSource + ending);
             WriteAheadLog.Check(connection.DataSource);
             RollbackJournal.Check(connection.DataSource);
             ClosingNote.CheckAndDelete(connection.DataSource);

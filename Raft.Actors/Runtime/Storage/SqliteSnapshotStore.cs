@@ -52,6 +52,7 @@ internal sealed partial class SqliteSnapshotStore : ActorBase
                 return _file;
             _file = SqliteFile.Open(
                 _config, Section, file => file.Run((_names = TableNames.OfSnapshots(file)).In(Create)), LogBytes);
+            _file.WarnIfPublic(Context.System.Log);
             _opened = SqliteFile.FullPathOf(_config, Section) is { } path ? new(path) : null;
             Review();
             return _file;

@@ -4,10 +4,12 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
+using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Machines;
 
@@ -33,41 +35,34 @@ internal sealed class AkkaFormat
     private readonly ExtendedActorSystem _system;
     private readonly ConcurrentDictionary<Type, bool> _warned = new();
     private readonly Lazy<Json?> _json;
+    private readonly Lazy<Serializer> _local;
 
     private AkkaFormat(ExtendedActorSystem system)
     {
         _system = system;
-        _json = new(() => system.Serialization.FindSerializerForType(typeof(object)) is NewtonSoftJsonSerializer akka
-            ? new Json(akka.Settings)
-            : null);
+        _local = new(() => new NewtonSoftJsonSerializer(
+            system, system.Settings.Config.GetConfig("akka.actor.serialization-settings.json") ?? Config.Empty));
+        _json = new(() => Usable(system.Serialization.FindSerializerForType(typeof(object)))
+            is NewtonSoftJsonSerializer akka ? new Json(akka.Settings) : null);
     }
+
+    private bool HasNoJson => _system.Serialization.FindSerializerForType(typeof(object)) is NoSerializer;
 
     /// <summary>The format of an actor system.</summary>
     public static AkkaFormat Of(ActorSystem system) =>
         BySystem.GetValue(system, static one => new AkkaFormat((ExtendedActorSystem)one));
 
-    /// <summary>
-    /// A later member of a remote message that is zero instead of its default, or null. Akka's JSON gives the same zero
-    /// if the sender has a version without this member.
-    /// </summary>
-    public string? DoubtfulMemberOf(object message) => IsJson(message)
-        ? message.GetType().GetConstructors().SelectMany(constructor => constructor.GetParameters())
-            .FirstOrDefault(parameter => parameter.IsDefined(typeof(SinceAttribute))
-                && message.GetType().GetProperty(parameter.Name!) is { } member
-                && JsonContracts.ZeroOf(parameter.ParameterType) is var zero
-                && Equals(member.GetValue(message), zero) && !Equals(JsonContracts.DefaultOf(parameter), zero))?.Name
-        : null;
-
     /// <summary>Whether Akka's JSON writes an object.</summary>
-    public bool IsJson(object value) => _system.Serialization.FindSerializerFor(value) is NewtonSoftJsonSerializer;
+    public bool IsJson(object value) =>
+        Usable(_system.Serialization.FindSerializerFor(value)) is NewtonSoftJsonSerializer;
 
     /// <summary>Writes an object. An answer gets exactly the bytes of Akka, because the nodes compare them.</summary>
     public (int Serializer, string Manifest, byte[] Bytes) Write(object value, bool isAnswer)
     {
-        var serializer = _system.Serialization.FindSerializerFor(value);
+        var serializer = Usable(_system.Serialization.FindSerializerFor(value));
         var bytes = !isAnswer && serializer.Identifier == JsonId && _json.Value is { WithDefaults: { } resolver } json
             ? Serialization.WithTransport(_system, () => json.Write(value, resolver))
-            : _system.Serialization.Serialize(value);
+            : Serialization.WithTransport(_system, () => serializer.ToBinary(value));
         return (serializer.Identifier, Serialization.ManifestFor(serializer, value), bytes);
     }
 
@@ -83,7 +78,9 @@ internal sealed class AkkaFormat
                 ? null
                 : ReadObject(json, bytes, expected, purpose == Purpose.Stored);
             if (!expected.IsInstanceOfType(value))
-                value = _system.Serialization.Deserialize(bytes.ToArray(), serializer, manifest);
+                value = serializer == JsonId && HasNoJson
+                    ? Serialization.WithTransport(_system, () => _local.Value.FromBinary(bytes.ToArray(), type: null))
+                    : _system.Serialization.Deserialize(bytes.ToArray(), serializer, manifest);
             // Without the expected type an enum is a number, and a string that looks like a date is a date.
             if (json is not null && !expected.IsInstanceOfType(value)
                 && (value is DateTime || (expected.IsValueType && value is IConvertible)))
@@ -98,6 +95,9 @@ internal sealed class AkkaFormat
                 + broken.Message.TrimEnd('.'));
         }
     }
+
+    /// <summary>The <see cref="PeerGuard"/> takes Akka's JSON from the port, but a machine's data needs it.</summary>
+    private Serializer Usable(Serializer found) => found is NoSerializer { Identifier: JsonId } ? _local.Value : found;
 
     /// <summary>Reads strictly. Returns null for what only Akka's own way can read, such as a surrogate.</summary>
     private object? ReadObject(Json json, ReadOnlyMemory<byte> bytes, Type expected, bool isStored)

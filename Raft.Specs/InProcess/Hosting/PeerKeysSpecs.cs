@@ -8,12 +8,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tls;
 using Raft.Specs.InProcess.Host.Security;
+using Raft.Specs.Processes;
 using Raft.Specs.Tools.Fixtures;
 using Shop;
 
@@ -22,6 +24,8 @@ namespace Raft.Specs.InProcess.Hosting;
 /// <summary>The address to listen on and mutual TLS, as keys of a group's section.</summary>
 public sealed class PeerKeysSpecs : IDisposable
 {
+    private const string SecretText = "abcdef0123456789", Secret = $"secret:text={SecretText}";
+
     private readonly TempFolder _folder = TempFolder.InMemory();
     private readonly int _port = FreePort.Next();
     private readonly Lines _log = new();
@@ -35,7 +39,8 @@ public sealed class PeerKeysSpecs : IDisposable
         using var other = new Authority(_folder, "other");
         var both = Path.Combine(_folder, "both.pem");
         File.WriteAllText(both, $"{File.ReadAllText(ours.File)}\n{File.ReadAllText(other.File)}");
-        using var node = Node([.. Tls(ours.Sign("node"), ours.File), "peers:host=*", "hocon=akka.loglevel=INFO"]);
+        using var node = Node(
+            [.. Tls(ours.Sign("node"), ours.File), "peers:host=*", Secret, "hocon=akka.loglevel=INFO"]);
         await node.StartAsync();
         using var friend = Client(Tls(ours.Sign("friend"), ours.File));
         using var stranger = Client(Tls(other.Sign("stranger"), both));
@@ -44,7 +49,6 @@ public sealed class PeerKeysSpecs : IDisposable
         var refused = Deposit(stranger);
         await Logged("shows a certificate that is not signed by this cluster's CA");
         Assert.False(refused.IsCompletedSuccessfully);
-        Assert.DoesNotContain(_log.All, line => line.Contains("without TLS", StringComparison.Ordinal));
 
         // The node reads a changed file without a restart.
         File.Copy(both, ours.File, overwrite: true);
@@ -120,18 +124,134 @@ public sealed class PeerKeysSpecs : IDisposable
             problem => problem.Code == ProblemCode.CertificateExpires);
     }
 
+    [CertificateTheory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_port_beyond_loopback_needs_both_TLS_and_a_secret(bool hasTls, bool hasSecret)
+    {
+        using var ours = new Authority(_folder);
+        using var node = Node(
+            ["peers:host=*", .. hasTls ? Tls(ours.Sign("node"), ours.File) : [], .. hasSecret ? [Secret] : (string[])[]]);
+
+        var wrong = await Assert.ThrowsAsync<RaftConfigException>(() => node.StartAsync());
+
+        Assert.EndsWith("set raft.peers.tls and raft.secret, or raft.peers.trusted-network = on", wrong.Problem);
+    }
+
+    [CertificateFact]
+    public async Task The_TLS_of_Akka_does_not_count_because_it_trusts_every_public_CA()
+    {
+        using var ours = new Authority(_folder);
+        var ((certificate, key), file) = (ours.Sign("node"), Path.Combine(_folder, "node.pfx").WithSlashes());
+        using var own = X509Certificate2.CreateFromPemFile(certificate, key);
+        await File.WriteAllBytesAsync(file, own.Export(X509ContentType.Pkcs12, "word"));
+        var ssl = $"enable-ssl = on, ssl.certificate {{ path = \"{file}\", password = word }}";
+        using var node = Node(["peers:host=*", Secret, $"hocon=akka.remote.dot-netty.tcp {{ {ssl} }}"]);
+
+        var wrong = await Assert.ThrowsAsync<RaftConfigException>(() => node.StartAsync());
+
+        Assert.Contains("set raft.peers.tls", wrong.Problem, StringComparison.Ordinal);
+    }
+
+    [CertificateFact]
+    public async Task A_revocation_closes_an_open_connection()
+    {
+        using var ours = new Authority(_folder);
+        var stolen = ours.Sign("stolen");
+        using var node = Node([.. Tls(ours.Sign("node"), ours.File), Secret, $"peers:tls:revoked={ours.Revoke()}"]);
+        await node.StartAsync();
+        using var thief = Client(Tls(stolen, ours.File));
+        await Deposit(thief);
+
+        ours.Revoke(stolen.Certificate);
+        await Logged("closed, because its certificate is revoked");
+        var refused = Deposit(thief);
+        await Logged("shows a certificate that is revoked");
+
+        Assert.False(refused.IsCompletedSuccessfully);
+    }
+
+    [UnixFact]
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    public async Task A_key_and_a_secret_that_every_user_can_read_become_private()
+    {
+        using var ours = new Authority(_folder);
+        var (own, secret) = (ours.Sign("node"), Path.Combine(_folder, "secret"));
+        await File.WriteAllTextAsync(secret, SecretText);
+        string[] files = [own.Key, secret];
+        foreach (var file in files)
+            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        using var node = Node([.. Tls(own, ours.File), $"secret:file={secret}"]);
+
+        await node.StartAsync();
+
+        Assert.Equal([UnixFileMode.UserRead, UnixFileMode.UserRead], files.Select(file => File.GetUnixFileMode(file)));
+        await Logged($"could read {secret}");
+    }
+
     [Fact]
-    public async Task A_port_beyond_loopback_without_TLS_gets_one_warning_and_keeps_its_advertised_address()
+    public async Task A_new_actor_system_ignores_a_stranger_who_stops_or_kills_its_node()
+    {
+        using var node = Node([Secret]);
+        await node.StartAsync();
+        var group = node.Services.GetRequiredService<RaftGroup>();
+        using var stranger = Client(["peers:host=127.0.0.1"], "akka.tcp");
+        var system = (ExtendedActorSystem)stranger.Services.GetRequiredService<ActorSystem>();
+        var target = system.Provider.ResolveActorRef($"akka.tcp://raft@127.0.0.1:{_port}/user/raft-bank/node");
+        await Deposit(stranger);
+
+        target.Tell(PoisonPill.Instance);
+        target.Tell(Kill.Instance);
+
+        // The command follows them on the same connection.
+        Assert.Equal(8, await Deposit(stranger));
+        Assert.False(group.Stopped.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_machine_with_the_JSON_of_Akka_works_although_the_port_refuses_that()
+    {
+        using var node = Node([], services => services.AddRaftGroup<Notes>("notes", Member([])));
+        await node.StartAsync();
+        var client = new TypedClient<Note, string, Note>(node.Services.GetRequiredKeyedService<RaftGroup>("notes"));
+
+        Assert.Equal(new Note("a"), (await client.Execute(new Note("a"), Wait.Limit)).Value);
+        Assert.Equal(new Note("a"), (await client.Read("", ReadConsistency.Linearizable, Wait.Limit)).Value);
+    }
+
+    [Fact]
+    public async Task A_port_that_the_transport_of_Akka_would_share_with_another_process_is_refused()
+    {
+        using var other = ActorSystem.Create("other", Remote.Replace("port = 0", $"port = {_port}"));
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddAkka("shop", akka => akka.WithRaftGroup<Bank>("bank", Member([])));
+        using var node = builder.Build();
+
+        var wrong = await Assert.ThrowsAnyAsync<Exception>(() => node.StartAsync());
+
+        Assert.Contains("is in use by another process", $"{wrong}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_optional_substitution_in_the_HOCON_is_refused()
+    {
+        using var node = Node(["hocon=raft.cluster-id = ${?NOT_SET}"]);
+
+        var wrong = await Assert.ThrowsAsync<RaftConfigException>(() => node.StartAsync());
+
+        Assert.Contains("${?NAME}", wrong.Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_port_in_a_trusted_network_needs_no_protection_and_keeps_its_advertised_address()
     {
         var bound = FreePort.Next();
         using var node = Node([], services => services.AddRaftGroup<Bank>(
-            "second", Member(["peers:host=*", $"peers:port={bound}"])));
+            "second", Member(["peers:host=*", $"peers:port={bound}", "peers:trustedNetwork=true"])));
         await node.StartAsync();
         var system = (ExtendedActorSystem)node.Services.GetRequiredService<RaftGroup>().System;
-        Akka.Event.LoggingExtensions.Warning(system.Log, "both have started");
-        await Logged("both have started");
 
-        Assert.Single(_log.All, line => line.Contains("listens on 0.0.0.0 without TLS", StringComparison.Ordinal));
         Assert.Equal($"akka.tcp://raft@127.0.0.1:{_port}", $"{system.Provider.DefaultAddress}");
         using var socket = new System.Net.Sockets.TcpClient();
         await socket.ConnectAsync("127.0.0.1", bound);
@@ -206,13 +326,29 @@ public sealed class PeerKeysSpecs : IDisposable
         return builder.Build();
     }
 
-    private IHost Client(string[] keys)
+    private IHost Client(string[] keys, string scheme = "akka.ssl.tcp")
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddRaftClient<Bank>("bank", [$"akka.ssl.tcp://raft@127.0.0.1:{_port}"], Wait.Limit)
+        builder.Services.AddRaftClient<Bank>("bank", [$"{scheme}://raft@127.0.0.1:{_port}"], Wait.Limit)
             .AddAkka("client", akka => akka.WithRaftRemoting(Section(keys)).AddHocon(Remote, HoconAddMode.Prepend)
+                .AddHocon($"raft.secret.text = {SecretText}", HoconAddMode.Prepend)
                 .AddHocon(RaftSettings.DefaultConfig(), HoconAddMode.Append));
         return builder.Build();
+    }
+
+    public sealed record Note(string Text);
+
+    private sealed class Notes(ActorSystem system) : TypedMachine<Note, string, Note, Note>(system)
+    {
+        private Note _last = new("");
+
+        protected override Note Apply(CommandContext context, Note command) => _last = command;
+
+        protected override Note Query(string query) => _last;
+
+        protected override Note Capture() => _last;
+
+        protected override void Restore(Note state) => _last = state;
     }
 
     private sealed class Lines : ILoggerProvider, ILogger

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Remoting;
 using Raft.Host.Nodes;
-using Raft.Host.Security;
 
 namespace Raft.Specs.InProcess.Host.Security;
 

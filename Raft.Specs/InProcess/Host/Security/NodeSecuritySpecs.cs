@@ -178,7 +178,7 @@ public sealed class NodeSecuritySpecs : IDisposable
     }
 
     [CertificateFact]
-    public async Task A_secret_file_that_every_user_can_read_is_reported_by_name()
+    public async Task A_secret_file_that_every_user_can_read_becomes_private_and_is_reported_by_name()
     {
         // Windows has no such modes.
         if (OperatingSystem.IsWindows())
@@ -192,13 +192,13 @@ public sealed class NodeSecuritySpecs : IDisposable
         var check = await Check(both);
 
         Assert.Equal((0, ""), (check.Code, check.Error));
-        Assert.Contains($"every user of this machine can read {secret} (raft.secret.file): chmod 600 it", check.Output,
+        Assert.Contains($"every user of this machine could read {secret} (raft.secret.file)", check.Output,
             StringComparison.Ordinal);
         Assert.Contains(tokens, check.Output, StringComparison.Ordinal);
 
         // The hash is not a valid token.
         await File.WriteAllTextAsync(tokens, $"read sha256:{new string('a', 64)}\n");
-        File.SetUnixFileMode(secret, UnixFileMode.UserRead);
+        File.SetUnixFileMode(tokens, open);
         Assert.DoesNotContain("every user", (await Check(both)).Output, StringComparison.Ordinal);
     }
 

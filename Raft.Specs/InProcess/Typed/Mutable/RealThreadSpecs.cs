@@ -15,11 +15,12 @@ public sealed class RealThreadSpecs
     private static readonly TimeSpan MaxWait = GroupHosts.MaxWait;
 
     [Fact]
-    public async Task A_remote_actor_asks_the_group()
+    public async Task A_remote_actor_asks_a_proxy_that_the_application_offers()
     {
         await using var hosts = Start();
         var group = hosts[0].Start("bank", () => new Bank());
-        var bank = hosts.Systems[1].ActorSelection(group.Node.Path.ToStringWithAddress(hosts.AddressOf(0)));
+        var proxy = group.System.ActorOf(new TypedClient<Deposit, BalanceOf, Balance>(group).ProxyProps(MaxWait));
+        var bank = hosts.Systems[1].ActorSelection(proxy.Path.ToStringWithAddress(hosts.AddressOf(0)));
 
         var written = await bank.Ask<TypedAnswer<Balance>>(new Deposit("ana", 4), MaxWait);
         var read = await bank.Ask<TypedReadAnswer<Balance>>(new BalanceOf("ana"), MaxWait);
@@ -31,16 +32,16 @@ public sealed class RealThreadSpecs
     }
 
     [Fact]
-    public async Task A_later_member_that_arrives_as_zero_from_a_remote_actor_is_refused()
+    public async Task A_command_that_a_remote_actor_sends_straight_to_a_node_is_refused()
     {
         await using var hosts = Start();
         var group = hosts[0].Start("sum", () => new Sum<Times>(one => one.Factor));
         var sum = hosts.Systems[1].ActorSelection(group.Node.Path.ToStringWithAddress(hosts.AddressOf(0)));
 
-        var refused = await Assert.ThrowsAnyAsync<Exception>(() => sum.Ask<TypedAnswer<long>>(new Times(0), MaxWait));
+        var refused = await Assert.ThrowsAnyAsync<Exception>(() => sum.Ask<TypedAnswer<long>>(new Times(2), MaxWait));
 
-        Assert.StartsWith("Factor is zero", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(2, (await sum.Ask<TypedAnswer<long>>(new Times(2), MaxWait)).Value);
+        Assert.Contains("ProxyProps", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(2, (await group.Node.Ask<TypedAnswer<long>>(new Times(2), MaxWait)).Value);
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// Replaces an Akka serializer that nodes do not need and attackers could use. The replaced one, for types without a

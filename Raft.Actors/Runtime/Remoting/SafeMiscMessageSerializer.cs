@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
 
-namespace Raft.Host.Security;
+namespace Raft.Actors.Remoting;
 
 /// <summary>
 /// Reads Akka's own messages between systems, except those that stop an actor. Akka's untrusted mode blocks a
