@@ -24,7 +24,7 @@ internal sealed class KeyRepository(HostedGroup node) : IXmlRepository
         {
             if (Group?.Link.Machine is { IsCompletedSuccessfully: true, Result: KeysMachine machine })
                 ImmutableInterlocked.Update(
-                    ref _seen, static (seen, now) => now.Count > seen.Count ? now : seen, machine.Elements);
+                    ref _seen, static (seen, now) => now.Count >= seen.Count ? now : seen, machine.Elements);
             return Volatile.Read(ref _seen);
         }
     }

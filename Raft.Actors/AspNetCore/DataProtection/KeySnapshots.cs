@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Protocol;
 
@@ -9,7 +10,7 @@ namespace Raft.AspNetCore;
 /// </summary>
 internal sealed class KeySnapshots(KeyRepository keys) : BackgroundService
 {
-    private int _saved;
+    private ImmutableList<string> _saved = [];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -24,10 +25,10 @@ internal sealed class KeySnapshots(KeyRepository keys) : BackgroundService
 
     private async Task<bool> TrySave()
     {
-        var count = keys.Seen.Count;
-        if (count > _saved && keys.Group is { } group
+        var seen = keys.Seen;
+        if (seen != _saved && keys.Group is { } group
             && await group.Client.TakeSnapshot(group.Settings.AskTimeout) is CommandAnswer.Committed)
-            _saved = count;
-        return _saved == count;
+            _saved = seen;
+        return _saved == seen;
     }
 }

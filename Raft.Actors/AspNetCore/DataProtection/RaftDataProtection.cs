@@ -18,8 +18,8 @@ public static class RaftDataProtection
     /// calls <c>AddAkka</c>, that must come first.
     /// </summary>
     /// <remarks>
-    /// The keys that a node has seen work without a majority. They are not encrypted in the data folder and in
-    /// backups, unless you also call a method such as <c>ProtectKeysWithCertificate</c>. Without
+    /// The keys that a node has seen work without a majority. They are in the data folder and in backups, so the
+    /// host starts only if you also call a method such as <c>ProtectKeysWithCertificate</c>. Without
     /// <c>SetApplicationName</c>, the application's name is the group's, and not the path of its installation.
     /// </remarks>
     /// <param name="builder">The result of <c>AddDataProtection</c>.</param>
@@ -49,8 +49,14 @@ public static class RaftDataProtection
         services.AddSingleton(provider => new KeyRings(provider, standard));
         services.AddSingleton<IKeyRingProvider>(provider => provider.GetRequiredService<KeyRings>());
         services.AddHostedService<KeySnapshots>().AddHostedService<KeyCheck>().AddRaftLeaderService<KeyRenewal>(group);
+        services.AddRaftLeaderService<KeyEncryption>(group);
         services.AddOptions<KeyManagementOptions>()
-            .Configure<KeyRepository>((options, keys) => options.XmlRepository = keys);
+            .Configure<KeyRepository>((options, keys) => options.XmlRepository = keys)
+            .Validate(
+                options => options.XmlEncryptor is not null,
+                $"Whoever has a backup of the group {group} could forge any login. After PersistKeysToRaft, call "
+                + "ProtectKeysWithCertificate with a certificate that all nodes have.")
+            .ValidateOnStart();
         services.AddOptions<DataProtectionOptions>().PostConfigure<IServiceProvider>((options, provider) =>
         {
             if (options.ApplicationDiscriminator == provider.GetApplicationUniqueIdentifier())

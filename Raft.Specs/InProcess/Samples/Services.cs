@@ -41,11 +41,6 @@ public static class Registrations
     {
         builder.Services.AddRaftLeaderService<Billing>("bank");
         builder.Services.AddScoped<IRaftBackupTarget, BucketBackups>();
-        builder.Services.AddDataProtection().PersistKeysToRaft(builder.Configuration.GetSection("raft"));
-    }
-
-    public static void AddEncrypted(WebApplicationBuilder builder)
-    {
         builder.Services.AddDataProtection()
             .PersistKeysToRaft(builder.Configuration.GetSection("raft"))
             .ProtectKeysWithCertificate(X509Certificate2.CreateFromPemFile("keys.pem", "keys.key"));

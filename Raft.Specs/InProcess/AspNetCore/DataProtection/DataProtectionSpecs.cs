@@ -1,9 +1,12 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Raft.Actors;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
@@ -16,6 +19,39 @@ namespace Raft.Specs.InProcess.AspNetCore.DataProtection;
 /// <summary>The keys of ASP.NET Core's Data Protection in a group, in real hosts.</summary>
 public sealed class DataProtectionSpecs
 {
+    private static readonly X509Certificate2 Usual = Certificate();
+
+    [Fact]
+    public async Task A_host_without_a_certificate_does_not_start()
+    {
+        await using var shop = Shop(1, _ => { });
+
+        var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => shop.Start());
+
+        Assert.Contains("ProtectKeysWithCertificate", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public async Task A_key_in_plain_text_becomes_encrypted_and_its_logins_stay_valid()
+    {
+        var earlier = new KeysInMemory();
+        await using var before = new ServiceCollection().AddDataProtection().SetApplicationName("keys")
+            .AddKeyManagementOptions(options => options.XmlRepository = earlier).Services.BuildServiceProvider();
+        var login = before.GetDataProtector("login").Protect("ana");
+        await using var shop = await Shop(1).Start();
+        await Seen(shop, elements: 1, 0);
+        var repository = shop[0].GetRequiredService<KeyRepository>();
+
+        repository.StoreElement(Assert.Single(earlier, key => $"{key}".Contains("<masterKey")), "earlier");
+        await Wait.Until("it is encrypted", () => repository.Seen is [_, var key] && !key.Contains("<masterKey"));
+        await shop.Stop();
+        await shop.Start();
+        await Seen(shop, elements: 2, 0);
+
+        Assert.Equal("ana", Protector(shop, 0).Unprotect(login));
+    }
+
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Keys_and_revocations_reach_each_node_and_outlast_a_restart_without_a_majority()
@@ -119,7 +155,7 @@ public sealed class DataProtectionSpecs
             HasNodes = false,
             Groups = (services, section) =>
             {
-                services.AddDataProtection().PersistKeysToRaft(section);
+                services.AddDataProtection().PersistKeysToRaft(section).ProtectKeysWithCertificate(Usual);
                 services.AddRaftGroup<Notes>("orders", section);
             },
         };
@@ -168,7 +204,7 @@ public sealed class DataProtectionSpecs
         Groups = (services, section) =>
         {
             var keys = services.AddDataProtection().PersistKeysToRaft(section);
-            more?.Invoke(keys);
+            (more ?? (usual => usual.ProtectKeysWithCertificate(Usual)))(keys);
             services.AddRaftGroup<Shipping>("orders", section);
         },
     };
@@ -188,6 +224,13 @@ public sealed class DataProtectionSpecs
     private static Task Seen(ShopCluster shop, int elements, params int[] nodes) => Wait.Until(
         $"the nodes have {elements} keys and revocations",
         () => nodes.All(node => shop[node].GetRequiredService<KeyRepository>().Seen.Count >= elements));
+
+    private sealed class KeysInMemory : List<XElement>, IXmlRepository
+    {
+        public IReadOnlyCollection<XElement> GetAllElements() => this;
+
+        public void StoreElement(XElement element, string friendlyName) => Add(element);
+    }
 
     private sealed class Notes : RaftTableMachine
     {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,7 +50,8 @@ internal sealed class FrozenService(WebApplication app) : IAsyncDisposable
         builder.Services.AddSingleton(new Price(price)).AddAkka("shop", akka => akka
             .AddHocon("akka.remote.dot-netty.tcp.port = 0", HoconAddMode.Prepend)
             .WithRaftGroup<Till>(Group, section));
-        builder.Services.AddRaftClient<Till>(Group).AddDataProtection().PersistKeysToRaft(section);
+        builder.Services.AddRaftClient<Till>(Group).AddDataProtection().PersistKeysToRaft(section)
+            .AddKeyManagementOptions(keys => keys.XmlEncryptor = new NullXmlEncryptor());   // frozen data has no secrets
         var app = builder.Build();
         await app.StartAsync();
         return new FrozenService(app);
