@@ -14,7 +14,7 @@ internal sealed class LeaderJob(RaftGroup group, string name, Func<RaftLeaderCon
     /// <summary>A run that needs so long to stop is stuck.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly ILoggingAdapter _log = Logging.GetLogger(group.System, typeof(LeaderJob));
+    private readonly PlainLog _log = new(Logging.GetLogger(group.System, typeof(LeaderJob)));
     private readonly FailedRuns _failed = new();
     private int _pauseSeconds;
 

@@ -51,7 +51,8 @@ internal sealed class ShardRouter(RaftShards shards) : UntypedActor
     private void Refuse(Exception problem)
     {
         if (_throttle.Allows(problem.GetType()))
-            Context.GetLogger().Warning("A message from {0} is refused: {1}", Sender.Path, problem.Message);
+            new PlainLog(Context.GetLogger()).Warning(
+                "A message from {0} is refused: {1}", Sender.Path, problem.Message);
         Sender.Tell(new Status.Failure(problem));
     }
 }

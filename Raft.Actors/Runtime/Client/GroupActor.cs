@@ -18,7 +18,7 @@ internal sealed class GroupActor : UntypedActor, IWithUnboundedStash
     internal const int MaxPending = 16_384;
 
     private readonly Dictionary<IActorRef, Queue<Pending>> _bySender = [];
-    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly PlainLog _log = new(Context.GetLogger());
     private readonly TimeProvider _time = SystemTime.Of(Context.System);
     private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
     private readonly TimeSpan _timeout;

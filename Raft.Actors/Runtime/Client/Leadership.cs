@@ -25,7 +25,7 @@ public sealed class Leadership
 
     internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian, RoleView role)
     {
-        (Node, _time, _log, _role) = (node, SystemTime.Of(system), system.Log, role);
+        (Node, _time, _log, _role) = (node, SystemTime.Of(system), new PlainLog(system.Log), role);
         _now = new LeadershipChanged(group, node, NodeRole.Follower, 0, null);
         var ended = new CancellationTokenSource();
         _ended = ended.Token;
@@ -240,7 +240,7 @@ public sealed class Leadership
         private readonly List<Hook> _hooks = [];
         private readonly List<ChangeHook> _changeHooks = [];
         private readonly List<Waiter> _waiters = [];
-        private readonly ILoggingAdapter _log = Context.GetLogger();
+        private readonly PlainLog _log = new(Context.GetLogger());
         private IActorRef? _follower;
         private bool _isKnown;
 

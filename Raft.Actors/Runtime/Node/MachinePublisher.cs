@@ -22,7 +22,7 @@ internal sealed record EndPause(EffectId Effect) : INoSerializationVerificationN
 internal sealed class MachinePublisher(
     INodeState node, AppliedPendingWork applied, NodeLink link, IActorContext actor, NodeSetup setup)
 {
-    private readonly ILoggingAdapter _log = actor.GetLogger();
+    private readonly PlainLog _log = new(actor.GetLogger());
     private readonly LogThrottle _throttle = new(setup.Clock);
     private int? _restores;                     // null while the feed has no state
     private (IActorRef Actor, Role Leader, bool IsOnHold)? _runner;
@@ -69,8 +69,8 @@ internal sealed class MachinePublisher(
         if (cause == EntryCause.Timer || (cause == EntryCause.Postponed && _throttle.Allows(cause)))
             _log.Warning(
                 "The command of the timer '{0}' in group {1} has failed at entry {2}, and is {3}: {4}",
-                PlainText.Of($"{timer}"), setup.Group, failed.Index,
-                cause == EntryCause.Timer ? "not tried again" : "tried again later", PlainText.Of(failed.Reason));
+                timer, setup.Group, failed.Index,
+                cause == EntryCause.Timer ? "not tried again" : "tried again later", failed.Reason);
     }
 
     /// <summary>A turn has ended.</summary>

@@ -17,7 +17,7 @@ namespace Raft.Actors.Node;
 internal sealed class NodeTelemetry : TurnObserver
 {
     private readonly NodeSetup _setup;
-    private readonly ILoggingAdapter _log;
+    private readonly PlainLog _log;
     private readonly NodePublisher _outlet;
     private readonly NodeMetrics _metrics;
     private readonly ReplicationTimes _replicationTimes;
@@ -31,7 +31,7 @@ internal sealed class NodeTelemetry : TurnObserver
 
     public NodeTelemetry(NodeSetup setup, ILoggingAdapter log, NodePublisher outlet)
     {
-        (_setup, _log, _outlet) = (setup, log, outlet);
+        (_setup, _log, _outlet) = (setup, new(log), outlet);
         _metrics = new NodeMetrics(setup.Group, setup.Settings.Node);
         _replicationTimes = new ReplicationTimes(_metrics);
         _traces = new NodeTraces(setup.Group, setup.Settings.Node);
@@ -94,8 +94,9 @@ internal sealed class NodeTelemetry : TurnObserver
         if (_throttle.Allows(bug.GetType()))
             _log.Error(
                 bug, "A command of group {0} has failed and changed nothing: {1}. Correct the handler{2}",
-                _setup.Group, PlainText.Of(reason.TrimEnd('.')),
-                bug is CommandFailedException ? "" : ", or throw a CommandFailedException to reject a command on purpose");
+                _setup.Group, reason.TrimEnd('.'),
+                bug is CommandFailedException ? ""
+                    : ", or throw a CommandFailedException to reject a command on purpose");
     }
 
     public override void Ends(Turn turn)

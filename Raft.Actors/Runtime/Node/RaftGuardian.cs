@@ -23,7 +23,7 @@ internal sealed class RaftGuardian : UntypedActor, IWithTimers
 
     private readonly NodeSetup _setup;
     private readonly TaskCompletionSource _stopped;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly PlainLog _log = new(Context.GetLogger());
     private IActorRef _node = ActorRefs.Nobody;
     private NodeServices? _services;
     private IActorRef? _front;

@@ -30,7 +30,8 @@ internal abstract class HandlerHost(Handlers handlers)
         }
         catch (Exception broken)
         {
-            Warn?.Invoke($"{member} throws, so the node uses {otherwise} instead. Correct it: {broken}");
+            Warn?.Invoke(
+                $"{member} throws, so the node uses {otherwise} instead. Correct it: {Protocol.PlainText.Of(broken)}");
             Warn = null;
             return otherwise;
         }

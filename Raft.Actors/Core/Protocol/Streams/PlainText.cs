@@ -10,6 +10,21 @@ internal static class PlainText
         ? string.Concat(text.Select(one => IsUnsafe(one) ? $"\\u{(int)one:x4}" : $"{one}"))
         : text;
 
+    /// <summary>The text of an exception. Its messages are escaped, and its stack trace keeps its lines.</summary>
+    public static string Of(Exception broken)
+    {
+        var text = MessagesOf(broken).Where(message => message.Any(IsUnsafe))
+            .Aggregate($"{broken}", (all, message) => all.Replace(message, Of(message), StringComparison.Ordinal));
+        return string.Join(Environment.NewLine, text.Split(Environment.NewLine).Select(Of));
+    }
+
+    private static IEnumerable<string> MessagesOf(Exception? broken) => broken switch
+    {
+        null => [],
+        AggregateException all => all.InnerExceptions.SelectMany(MessagesOf).Prepend(all.Message),
+        _ => MessagesOf(broken.InnerException).Prepend(broken.Message),
+    };
+
     private static bool IsUnsafe(char one) =>
         char.IsControl(one) || one is (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 }

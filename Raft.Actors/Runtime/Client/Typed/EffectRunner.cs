@@ -21,7 +21,7 @@ internal sealed class EffectRunner(
 {
     private static readonly TimeSpan CommitLimit = TimeSpan.FromSeconds(10);
 
-    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly PlainLog _log = new(Context.GetLogger());
     private readonly LogThrottle _throttle = new(MachineClock.Of(Context.System));
     private readonly EffectAttempts _attempts = attempts;
     private readonly EffectQueue _effects = new(kind => handlers.OfEffect(kind)?.Concurrency ?? 1, attempts);
@@ -98,7 +98,7 @@ internal sealed class EffectRunner(
                 + (done.Cause is { } cause ? TextOf(cause) : $"its result is not applied: {done.Outcome}");
         _effects.Ended(done.Attempt, problem, NowMs);
         if (problem is not null && _throttle.Allows(effect.Kind))
-            _log.Warning(done.Cause, "{0}. It is tried again until it succeeds", PlainText.Of(problem.TrimEnd('.')));
+            _log.Warning(done.Cause, "{0}. It is tried again until it succeeds", problem.TrimEnd('.'));
         if (_givenUp.Remove(effect.Id) && done.Cause is null)
             _log.Warning(
                 "The effect '{0}' {1} has done its work although it was given up, and its result is ignored. Check "
@@ -106,7 +106,7 @@ internal sealed class EffectRunner(
         if (hasEnded && done.Outcome is CommandAnswer.Failed failed)
             _log.Warning(
                 "The command of the effect '{0}' {1} in group {2} has failed at entry {3}, and is not tried again: {4}",
-                effect.Kind, IdOf(effect), group, failed.Index, PlainText.Of(failed.Reason));
+                effect.Kind, IdOf(effect), group, failed.Index, failed.Reason);
     }
 
     private static string Effects(int count) => count == 1 ? "1 effect is" : $"{count} effects are";
