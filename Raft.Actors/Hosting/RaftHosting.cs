@@ -58,6 +58,7 @@ public static class RaftHosting
         services.TryAddSingleton(provider => provider.GetRequiredKeyedService<RaftGroup>(group));
         if (typeof(TMachine).IsSubclassOf(typeof(RaftMachine)))
             RaftClientHosting.AddDefault(services, typeof(TMachine), group);
+        AspNetCorePackage.AddTo(services);
         services.AddHealthChecks()
             .Add(Check(group, "live", provider => NodeChecks.Live(NodeOf(provider, group).Latest)))
             .Add(Check(group, "ready", provider => NodeChecks.Ready(NodeOf(provider, group).Latest)));

@@ -39,6 +39,25 @@ internal static class LossChecks
         };
     }
 
+    /// <summary>For options without <c>AddRaftTypes</c>, which read a tuple as zeros and nulls.</summary>
+    public static void RefuseIgnoredFields(JsonTypeInfo contract)
+    {
+        if (contract.Kind != JsonTypeInfoKind.Object || contract.Options.IncludeFields
+            || !contract.Type.GetFields(BindingFlags.Instance | BindingFlags.Public).Any(IsIgnored))
+            return;
+        var isStored = new Lazy<bool>(() => IsInMessages(contract.Type));
+        contract.OnDeserialized += _ =>
+        {
+            if (isStored.Value)
+                throw new InvalidOperationException(
+                    $"ASP.NET Core's JSON options would ignore the fields of {TypeNames.Show(contract.Type)}. Call "
+                    + "ConfigureHttpJsonOptions(json => json.SerializerOptions.AddRaftTypes()), or the same for MVC");
+        };
+
+        bool IsIgnored(FieldInfo field) =>
+            !contract.Properties.Any(one => one.AttributeProvider is FieldInfo seen && seen.Name == field.Name);
+    }
+
     /// <summary>System.Text.Json knows .NET's collections, and pairs that it builds by their constructor.</summary>
     private static bool HidesData(JsonTypeInfo contract) => contract.Kind != JsonTypeInfoKind.Object
         ? StorableTypes.FieldsOf(contract.Type).Any(field => !ValueComparer.IsOfDotNet(field.DeclaringType!))

@@ -12,9 +12,9 @@ public static class RaftJsonOptions
     /// <summary>
     /// Lets the options read and write all types that a state machine can store: the library's collections, tuples and
     /// other public fields, subclasses by their <c>[RaftType]</c>, <c>BigInteger</c> and NaN. A <c>DateTime</c> with an
-    /// offset is read as UTC. Call it after you have added your own converters and contexts, which then take
-    /// precedence. A type in a message or a reply that would lose data then throws an exception with the remedy. The
-    /// stored format does not depend on these options.
+    /// offset is read as UTC, and a <c>DateTimeOffset</c> without one is refused. Call it after you have added your own
+    /// converters and contexts, which then take precedence. A type in a message or a reply that would lose data then
+    /// throws an exception with the remedy. The stored format does not depend on these options.
     /// </summary>
     /// <returns>The same options.</returns>
     /// <exception cref="InvalidOperationException">The options have been used, so they cannot change.</exception>
@@ -35,6 +35,7 @@ public static class RaftJsonOptions
         if (options.MaxDepth == 0)
             options.MaxDepth = JsonFormat.MaxDepth;
         options.Converters.Add(new UtcTimeConverter());
+        options.Converters.Add(new OffsetTimeConverter());
         options.Converters.Add(new BigIntegerConverter());
 
         // A generated context knows neither the subclasses nor the pairs of a map, so those need reflection.

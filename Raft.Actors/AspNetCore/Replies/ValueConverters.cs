@@ -30,6 +30,32 @@ internal sealed class UtcTimeConverter : JsonConverter<DateTime>
         Usual.WriteAsPropertyName(writer, value, options);
 }
 
+/// <summary>System.Text.Json gives a time without an offset that of the server, which differs between nodes.</summary>
+internal sealed class OffsetTimeConverter : JsonConverter<DateTimeOffset>
+{
+    private static JsonConverter<DateTimeOffset> Usual => JsonMetadataServices.DateTimeOffsetConverter;
+
+    public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Checked(reader.GetDateTimeOffset(), reader.GetString()!);
+
+    public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value);
+
+    public override DateTimeOffset ReadAsPropertyName(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Checked(Usual.ReadAsPropertyName(ref reader, typeToConvert, options), reader.GetString()!);
+
+    public override void WriteAsPropertyName(
+        Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options) =>
+        Usual.WriteAsPropertyName(writer, value, options);
+
+    // The text is in the format of ISO 8601, so only an offset has these characters after the date.
+    private static DateTimeOffset Checked(DateTimeOffset time, string text) =>
+        text.AsSpan("yyyy-MM-dd".Length).ContainsAny("Z+-")
+            ? time
+            : throw new JsonException("The time has no offset. End it with Z, or with one such as +01:00");
+}
+
 /// <summary>Writes the digits as a string, because most readers of JSON would round such a number.</summary>
 internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 {

@@ -17,7 +17,8 @@ public sealed class ValueSchemas : IOpenApiSchemaTransformer
         var declared = context.JsonTypeInfo.Type;
         var type = Nullable.GetUnderlyingType(declared) ?? declared;
         var text = type == declared ? JsonSchemaType.String : JsonSchemaType.String | JsonSchemaType.Null;
-        if (type == typeof(DateTime) || type == typeof(BigInteger) || type == typeof(RaftBytes))
+        if (type == typeof(DateTime) || type == typeof(DateTimeOffset) || type == typeof(BigInteger)
+            || type == typeof(RaftBytes))
             schema.Type = text;
         else if (type == typeof(double) || type == typeof(float))
             (schema.Type, schema.AnyOf) = (JsonSchemaType.Number | text, null);

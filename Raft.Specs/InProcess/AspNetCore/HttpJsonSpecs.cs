@@ -7,7 +7,9 @@ using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Raft.Actors.Client;
+using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 
@@ -100,6 +102,45 @@ public sealed partial class HttpJsonSpecs
     }
 
     [Theory]
+    [InlineData("2030-01-02T09:00:00Z", true)]
+    [InlineData("2030-01-02T08:00:00-01:00", true)]
+    [InlineData("2030-01-02T09:00:00", false)]
+    [InlineData("2030-01-02", false)]
+    public void A_time_with_an_offset_must_arrive_with_one(string text, bool isRead)
+    {
+        var options = new JsonSerializerOptions().AddRaftTypes();
+        Func<DateTimeOffset>[] ways =
+        [
+            () => JsonSerializer.Deserialize<DateTimeOffset?>($"\"{text}\"", options)!.Value,
+            () => JsonSerializer.Deserialize<Dictionary<DateTimeOffset, int>>($"{{\"{text}\":1}}", options)!
+                .Keys.Single(),
+        ];
+
+        Assert.All(ways, read =>
+        {
+            if (isRead)
+                Assert.Equal(new DateTimeOffset(2030, 1, 2, 9, 0, 0, TimeSpan.Zero), read());
+            else
+                Assert.Throws<JsonException>(() => read());
+        });
+    }
+
+    [Fact]
+    public void Without_the_call_a_message_with_a_tuple_is_refused_and_other_types_stay_as_they_are()
+    {
+        using var provider =
+            new ServiceCollection().AddOptions().AddRaftClient<Shop.Bank>("bank").BuildServiceProvider();
+        var options = provider.GetRequiredService<IOptions<Microsoft.AspNetCore.Http.Json.JsonOptions>>().Value
+            .SerializerOptions;
+
+        var refusal = Assert.Throws<InvalidOperationException>(
+            () => JsonSerializer.Deserialize<MoveTo>("""{"place":{"item1":7,"item2":3}}""", options));
+
+        Assert.Contains("AddRaftTypes", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(default, JsonSerializer.Deserialize<(Half, Half, Half)>("""{"item1":7}""", options));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_response_has_the_whole_reply_with_or_without_the_call(bool isCalled)
@@ -153,4 +194,7 @@ public sealed partial class HttpJsonSpecs
 
     [JsonSerializable(typeof(Bill))]
     private sealed partial class BillJson : JsonSerializerContext;
+
+    [RaftType("move-to")]
+    private sealed record MoveTo((int X, int Y) Place) : IRaftCommand;
 }

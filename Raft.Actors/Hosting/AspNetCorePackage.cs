@@ -1,0 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>The library does not depend on RaftAkka.AspNetCore, so it finds that package's checks by name.</summary>
+internal static class AspNetCorePackage
+{
+    /// <summary>Adds them to a host, if the application has the package.</summary>
+    public static void AddTo(IServiceCollection services) =>
+        Type.GetType("Raft.AspNetCore.JsonGuard, Raft.AspNetCore")?.GetMethod("AddTo")?.Invoke(null, [services]);
+}
