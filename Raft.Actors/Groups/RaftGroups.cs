@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -235,14 +236,13 @@ public sealed class RaftGroupsExtension : IExtension
         Remoting.PeerSecurity.Of(_system).Check(recipe.Config ?? Config, settings.Secret is not null);
         settings.Backups.CheckDestination(settings.BackupTarget);
         var autopilot = AutopilotSettings.Create(recipe.Config ?? Config, _system.Settings.HasCluster);
-        var tokenKey = Protocol.TokenKey.Of(System.Security.Cryptography.RandomNumberGenerator.GetBytes(16));
         recipe = recipe with
         {
-            Settings = settings with { Consensus = settings.Consensus with { NewTokenKey = tokenKey } },
             Shard = recipe.Shard ?? Latest(name)?.Link.Shard,
             TransferLimit = recipe.TransferLimit ?? (autopilot is null ? TimeSpan.Zero : StopLimit),
         };
-        var setup = _launcher.SetupOf(recipe, autopilot);
+        var consensus = settings.Consensus with { NewTokenKey = TokenKey.Of(RandomNumberGenerator.GetBytes(16)) };
+        var setup = _launcher.SetupOf(recipe with { Settings = settings with { Consensus = consensus } }, autopilot);
         var set = recipe.Shard is { } shard ? _sets.GetOrAdd(shard.Name, named => new(_system, named)) : null;
         setup = set?.AddTo(setup, settings, autopilot, startsAll) ?? SetFolder.AddToGroup(setup, _system);
         lock (_starts)

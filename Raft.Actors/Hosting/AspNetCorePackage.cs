@@ -6,6 +6,10 @@ namespace Raft.Actors.Hosting;
 internal static class AspNetCorePackage
 {
     /// <summary>Adds them to a host, if the application has the package.</summary>
-    public static void AddTo(IServiceCollection services) =>
-        Type.GetType("Raft.AspNetCore.JsonGuard, Raft.AspNetCore")?.GetMethod("AddTo")?.Invoke(null, [services]);
+    public static void AddTo(IServiceCollection services)
+    {
+        if (Type.GetType("Raft.AspNetCore.JsonGuard, Raft.AspNetCore") is { } guard
+            && services.All(one => one.IsKeyedService || one.ImplementationType != guard))
+            services.ConfigureOptions(guard);
+    }
 }

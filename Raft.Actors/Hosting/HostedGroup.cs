@@ -128,7 +128,7 @@ internal sealed class HostedGroup(
             }
             catch (Exception broken)
             {
-                system.Log.Warning(broken, "The state machine of group {0} has failed in Dispose", name);
+                new PlainLog(system.Log).Warning(broken, "The state machine of group {0} has failed in Dispose", name);
             }
         }
     }

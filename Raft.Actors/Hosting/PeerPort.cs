@@ -79,7 +79,7 @@ internal static class PeerPort
             key, value, $"port {port} on {host} is in use by another process. Stop that one, or choose another port");
     }
 
-    /// <summary>Any other failure is left to the transport. On Unix, Akka's own would share the port silently.</summary>
+    /// <summary>Any other failure is left to the transport. On Unix, Akka's own would share the port.</summary>
     private static bool IsInUse(string host, int port, Config tcp)
     {
         try

@@ -81,6 +81,7 @@ public static class RaftClientHosting
         IServiceCollection services, string group, Func<IServiceProvider, MachineClient<TMachine>> create)
         where TMachine : RaftMachine
     {
+        AspNetCorePackage.AddTo(services);
         services.AddKeyedSingleton<IRaftClient<TMachine>>(group, (provider, _) => create(provider));
         // The client that the application names first stays the one without a key, whatever groups it has added.
         if (services.FirstOrDefault(one => one is DefaultClient && one.ServiceType == typeof(IRaftClient<TMachine>))

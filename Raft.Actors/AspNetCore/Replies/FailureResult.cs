@@ -76,9 +76,10 @@ internal sealed class FailureResult : IResult, IStatusCodeHttpResult, IValueHttp
     };
 
     /// <summary>The response to a query without a value.</summary>
-    public static IResult Of(ReadAnswer outcome) => outcome is ReadAnswer.Unavailable { FailureDetails: not null } failed
-        ? Of(failed, failed.Reason)
-        : Hidden(FailureStatus.NotAnswered, outcome);
+    public static IResult Of(ReadAnswer outcome) =>
+        outcome is ReadAnswer.Unavailable { FailureDetails: not null } failed
+            ? Of(failed, failed.Reason)
+            : Hidden(FailureStatus.NotAnswered, outcome);
 
     public static IResult OfPageToken() =>
         Problem(Status400BadRequest, InvalidPageTokenException.Reason, FailureDetails.Invalid);
@@ -95,9 +96,10 @@ internal sealed class FailureResult : IResult, IStatusCodeHttpResult, IValueHttp
         return _problem.ExecuteAsync(httpContext);
     }
 
-    private static IResult Of(ClientAnswer failed, string reason) => failed.FailureDetails is { IsFromLibrary: false } own
-        ? Problem(FailureStatus.Of(own).Status, reason, own)
-        : Hidden(FailureStatus.Of(failed.FailureDetails), failed);
+    private static IResult Of(ClientAnswer failed, string reason) =>
+        failed.FailureDetails is { IsFromLibrary: false } own
+            ? Problem(FailureStatus.Of(own).Status, reason, own)
+            : Hidden(FailureStatus.Of(failed.FailureDetails), failed);
 
     private static FailureResult Hidden(FailureStatus status, ClientAnswer outcome) =>
         new(Problem(status.Status, status.Meaning, outcome.FailureDetails), outcome);

@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using HttpJson = Microsoft.AspNetCore.Http.Json.JsonOptions;
 using MvcJson = Microsoft.AspNetCore.Mvc.JsonOptions;
@@ -10,17 +8,10 @@ namespace Raft.AspNetCore;
 
 /// <summary>
 /// Makes a request fail whose message would lose its fields. It does not call <c>AddRaftTypes</c> itself, which would
-/// show the public fields of all the application's types in its responses.
+/// show the public fields of all the application's types in its responses. The library registers it by its name.
 /// </summary>
 internal sealed class JsonGuard : IPostConfigureOptions<HttpJson>, IPostConfigureOptions<MvcJson>
 {
-    /// <summary>The library calls this by its name, for each group and client that a host adds.</summary>
-    public static void AddTo(IServiceCollection services)
-    {
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<HttpJson>, JsonGuard>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<MvcJson>, JsonGuard>());
-    }
-
     public void PostConfigure(string? name, HttpJson options) => Guard(options.SerializerOptions);
 
     public void PostConfigure(string? name, MvcJson options) => Guard(options.JsonSerializerOptions);

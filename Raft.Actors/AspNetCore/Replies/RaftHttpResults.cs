@@ -21,7 +21,7 @@ public static class RaftHttpResults
     /// </param>
     /// <returns>
     /// That response; or the status of a failure's <see cref="FailureCodes">code</see>, which is 409 by default, 400 if
-    /// the command is invalid, 503 if this try was not applied and can be repeated, and 504 if it may have been applied.
+    /// the command is invalid, 503 if this try was not applied and can be repeated, and 504 if it may be applied.
     /// </returns>
     public static async Task<IResult> ToHttpResult<TReply>(
         this Task<TypedAnswer<TReply>> sending, Func<TReply, IResult>? onReply = null)

@@ -223,8 +223,9 @@ public sealed class CommandFailedException(string reason) : Exception(reason)
     /// <summary>The unique index that has refused a row with the code <c>duplicate</c>; otherwise null.</summary>
     public string? IndexName => Kind?.IndexName;
 
-    /// <summary>Null if the library has written the reason and has no code for it, or if the author is unknown.</summary>
-    internal Protocol.FailureDetails? Kind { get => IsTemporary ? null : field; set; } = Protocol.FailureDetails.Rejected;
+    /// <summary>Null for a reason of the library without a code, and for one whose author is unknown.</summary>
+    internal Protocol.FailureDetails? Kind { get => IsTemporary ? null : field; set; } =
+        Protocol.FailureDetails.Rejected;
 
     /// <summary>Whether a programmer must change the handler, so the node logs the failure.</summary>
     internal bool IsFault =>

@@ -15,7 +15,8 @@ public sealed record FailureDetails(string? Code, string? IndexName = null, bool
     internal static readonly FailureDetails TooLarge = OfLibrary(FailureCodes.TooLarge);
     internal static readonly FailureDetails Invalid = OfLibrary(FailureCodes.Invalid);
 
-    internal static FailureDetails OfLibrary(string code, string? index = null) => new(code, index, IsFromLibrary: true);
+    internal static FailureDetails OfLibrary(string code, string? index = null) =>
+        new(code, index, IsFromLibrary: true);
 
     internal static FailureDetails? Read(ReadOnlyMemory<byte> written)
     {
@@ -29,7 +30,7 @@ public sealed record FailureDetails(string? Code, string? IndexName = null, bool
         new CompactWriter().Flag(IsFromLibrary).Text(Code ?? "").Text(IndexName ?? "").Written;
 }
 
-/// <summary>The codes of failures that the library uses itself, or for which <c>ToHttpResult</c> has a status.</summary>
+/// <summary>The codes of failures that the library uses, or for which <c>ToHttpResult</c> has a status.</summary>
 public static class FailureCodes
 {
     /// <summary>The request is malformed, for example its page token or its id. Status 400.</summary>
@@ -53,6 +54,6 @@ public static class FailureCodes
     /// <summary>A handler has exceeded a limit, so no retry can succeed. Status 500.</summary>
     public const string TooLarge = "too-large";
 
-    /// <summary>A handler has thrown an exception other than <see cref="CommandFailedException"/>. Status 500.</summary>
+    /// <summary>A handler has thrown anything but a <see cref="CommandFailedException"/>. Status 500.</summary>
     public const string Bug = "bug";
 }

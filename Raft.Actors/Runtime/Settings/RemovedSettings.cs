@@ -32,8 +32,11 @@ internal static class RemovedSettings
     [
         ("raft.journal.class", "Akka.Persistence.Sqlite.", "Raft.Actors.Storage.SqliteJournal, Raft.Actors"),
         ("raft.snapshots.class", "Akka.Persistence.Sqlite.", "Raft.Actors.Storage.SqliteSnapshotStore, Raft.Actors"),
-        ("akka.actor.serializers.akka-misc", "Raft.Host.Security.HarmlessSerializer",
-            "Raft.Host.Security.SafeMiscMessageSerializer, Raft.Host"),
+        ("akka.actor.serializers.akka-misc", "Raft.Host.",
+            "Raft.Actors.Remoting.SafeMiscMessageSerializer, Raft.Actors"),
+        ("akka.actor.serializers.json", "Raft.Host.", "Raft.Actors.Remoting.NoSerializer, Raft.Actors"),
+        ("akka.actor.serializers.akka-system-msg", "Raft.Host.", "Raft.Actors.Remoting.NoSystemMessages, Raft.Actors"),
+        ("akka.actor.serializers.daemon-create", "Raft.Host.", "Raft.Actors.Remoting.NoRemoteDeployment, Raft.Actors"),
     ];
 
     /// <summary>What to do about a key that has been removed, or null for any other.</summary>

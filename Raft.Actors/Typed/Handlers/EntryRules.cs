@@ -92,7 +92,8 @@ internal static class EntryRules
         catch (Exception broken) when (!isInLog)
         {
             // Also a lack of memory: one absurd size in a command would otherwise stop one leader after the other.
-            (thrown, kind) = (broken, broken is InvalidPageTokenException ? FailureDetails.Invalid : FailureDetails.Bug);
+            thrown = broken;
+            kind = broken is InvalidPageTokenException ? FailureDetails.Invalid : FailureDetails.Bug;
             failure = Short(
                 $"the handler of '{TypedBytes.NameIn(command)}' threw {broken.GetType().Name}: {broken.Message}");
         }

@@ -74,7 +74,7 @@ internal class HandlerScope : CommandInputs, IDisposable
     public virtual void Change(PendingWork work) => PendingWork = work;
 
     /// <summary>Fails the command when its handler ends. The handler goes on, as it would in a replay.</summary>
-    public void Refuse(string reason) => Missing ??= new CommandFailedException(reason);
+    public void Refuse(string reason) => Missing ??= new CommandFailedException(reason) { Kind = null };
 
     /// <summary>A state in memory gets its values from commands, whose faults are refused on arrival.</summary>
     public virtual bool IsNew(ValueFault fault) => false;

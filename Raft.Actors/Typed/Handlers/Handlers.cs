@@ -155,7 +155,7 @@ internal sealed class Handlers
             : Bytes.DifferenceOnReading(message, written, handled)
                 ?? Bytes.FaultsOf(message, written).FirstOrDefault(fault => scope?.IsNew(fault) != false)?.Problem;
         if (problem is not null)
-            (HandlerScope.Undecided ?? throw new CommandFailedException(problem)).Refuse(problem);
+            (HandlerScope.Undecided ?? throw new CommandFailedException(problem) { Kind = null }).Refuse(problem);
         return Stored?.Keep(message, written) ?? written;
     }
 

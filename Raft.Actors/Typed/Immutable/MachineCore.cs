@@ -124,12 +124,15 @@ internal sealed class MachineCore(Handlers handlers, object initial, Type stateT
         var (handler, read) = Handlers.ReadCommand(command);
         if (read.Value is not IAnyRaftCommand known)
             return !isInLog
-                ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}") { Kind = null }
+                ? throw new CommandFailedException($"the leader cannot read the command: {read.Problem}")
+                {
+                    Kind = null,
+                }
                 : read.IsUnknown ? throw read.UnreadableCommand()
                 : new MachineStep(before.State, work) { ReplyBytes = TypedBytes.Refusal(read.Problem) };
         // A client of an earlier version does not check this.
         if (!isInLog && entry.Cause == EntryCause.Client && Handlers.Bytes.FaultsOf(known, command) is [var fault, ..])
-            throw new CommandFailedException(fault.Problem);
+            throw new CommandFailedException(fault.Problem) { Kind = Protocol.FailureDetails.Invalid };
         var reply = handler!.Run(known);
         if (scope.Missing is { } caught)
             throw caught;

@@ -9,7 +9,6 @@ using Akka.Event;
 using Akka.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
-using Raft.Actors.Remoting;
 
 namespace Raft.Actors.Machines;
 
@@ -46,7 +45,7 @@ internal sealed class AkkaFormat
             is NewtonSoftJsonSerializer akka ? new Json(akka.Settings) : null);
     }
 
-    private bool HasNoJson => _system.Serialization.FindSerializerForType(typeof(object)) is NoSerializer;
+    private bool HasNoJson => IsStandIn(_system.Serialization.FindSerializerForType(typeof(object)));
 
     /// <summary>The format of an actor system.</summary>
     public static AkkaFormat Of(ActorSystem system) =>
@@ -96,8 +95,11 @@ internal sealed class AkkaFormat
         }
     }
 
-    /// <summary>The <see cref="PeerGuard"/> takes Akka's JSON from the port, but a machine's data needs it.</summary>
-    private Serializer Usable(Serializer found) => found is NoSerializer { Identifier: JsonId } ? _local.Value : found;
+    /// <summary>Our own actor system refuses Akka's JSON at its port, but a machine's data needs it.</summary>
+    private static bool IsStandIn(Serializer found) =>
+        found.Identifier == JsonId && found.GetType().Assembly == typeof(AkkaFormat).Assembly;
+
+    private Serializer Usable(Serializer found) => IsStandIn(found) ? _local.Value : found;
 
     /// <summary>Reads strictly. Returns null for what only Akka's own way can read, such as a surrogate.</summary>
     private object? ReadObject(Json json, ReadOnlyMemory<byte> bytes, Type expected, bool isStored)

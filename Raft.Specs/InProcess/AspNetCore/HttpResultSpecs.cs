@@ -132,7 +132,7 @@ public sealed class HttpResultSpecs
         Assert.Equal(["204 Void"], Plain(() => Sent(Committed, new RaftDone()).ToTypedResult()));
         Assert.Equal(
             ["200 Int32", "404 Void"],
-            Described(() => Read<int?>(Answered, 7).ToTypedResult()).Where(response => response[..3] is "200" or "404"));
+            Described(() => Read<int?>(Answered, 7).ToTypedResult()).Where(one => one[..3] is "200" or "404"));
         Assert.IsType<NoContent>((await Sent(Committed, new RaftDone()).ToTypedResult()).Result);
         Assert.IsType<NotFound>((await Read(Answered, 7).ToTypedResult(_ => (string?)null)).Result);
 

@@ -131,8 +131,8 @@ public sealed class PeerKeysSpecs : IDisposable
     public async Task A_port_beyond_loopback_needs_both_TLS_and_a_secret(bool hasTls, bool hasSecret)
     {
         using var ours = new Authority(_folder);
-        using var node = Node(
-            ["peers:host=*", .. hasTls ? Tls(ours.Sign("node"), ours.File) : [], .. hasSecret ? [Secret] : (string[])[]]);
+        string[] tls = hasTls ? Tls(ours.Sign("node"), ours.File) : [], secret = hasSecret ? [Secret] : [];
+        using var node = Node(["peers:host=*", .. tls, .. secret]);
 
         var wrong = await Assert.ThrowsAsync<RaftConfigException>(() => node.StartAsync());
 
@@ -340,7 +340,10 @@ public sealed class PeerKeysSpecs : IDisposable
 
     private sealed class Notes(ActorSystem system) : TypedMachine<Note, string, Note, Note>(system)
     {
+        private readonly ActorSystem _system = system;
         private Note _last = new("");
+
+        protected override Notes CreateEmpty() => new(_system);
 
         protected override Note Apply(CommandContext context, Note command) => _last = command;
 

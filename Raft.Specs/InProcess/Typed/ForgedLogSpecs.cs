@@ -19,7 +19,7 @@ public sealed class ForgedLogSpecs
         var client = cluster.WaitForLeader().Group().Client.For<Parser>();
 
         cluster.Wait(where == "query" ? client.TryRead(new Look()) : client.TrySend(new Act(where == "effect")));
-        cluster.AdvanceUntil(() => cluster.Log.Any(line => line.Contains(@"x\u000awarn: forged")), "it is logged");
+        cluster.AdvanceUntil(() => cluster.Log.Any(line => line.Contains(@"x\u000awarn: forged")));
 
         Assert.DoesNotContain(cluster.Log, line => line.Contains("\nwarn", StringComparison.Ordinal));
         Assert.DoesNotContain(cluster.Log, line => line.Contains('\u001b'));

@@ -5,6 +5,7 @@ using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Raft.Actors;
@@ -24,9 +25,14 @@ public sealed class DataProtectionSpecs
     [Fact]
     public async Task A_host_without_a_certificate_does_not_start()
     {
-        await using var shop = Shop(1, _ => { });
+        using var folder = TempFolder.InMemory();
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine(
+            ["raft:node=a", $"raft:members:a=127.0.0.1:{FreePort.Next()}", $"raft:dataFolder={folder}"]);
+        builder.Services.AddDataProtection().PersistKeysToRaft(builder.Configuration.GetSection("raft"));
+        using var host = builder.Build();
 
-        var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => shop.Start());
+        var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
 
         Assert.Contains("ProtectKeysWithCertificate", refusal.Message, StringComparison.Ordinal);
     }

@@ -18,7 +18,7 @@ internal static class Structure
     public static readonly IReadOnlyList<string> Later =
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
-        nameof(ClientCall.DeadlineMs),
+        nameof(ClientCall.DeadlineMs), nameof(ClientAnswer.FailureDetails),
         nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs), nameof(LedgerSnapshot.IsSuspect),
         nameof(ReplayDigest.Shapes), nameof(ReplayDifference.Finding),
         nameof(HighWaterMark.Digest), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),

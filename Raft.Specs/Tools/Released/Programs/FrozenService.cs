@@ -51,7 +51,7 @@ internal sealed class FrozenService(WebApplication app) : IAsyncDisposable
             .AddHocon("akka.remote.dot-netty.tcp.port = 0", HoconAddMode.Prepend)
             .WithRaftGroup<Till>(Group, section));
         builder.Services.AddRaftClient<Till>(Group).AddDataProtection().PersistKeysToRaft(section)
-            .AddKeyManagementOptions(keys => keys.XmlEncryptor = new NullXmlEncryptor());   // frozen data has no secrets
+            .AddKeyManagementOptions(keys => keys.XmlEncryptor = new NullXmlEncryptor());   // frozen data is public
         var app = builder.Build();
         await app.StartAsync();
         return new FrozenService(app);
