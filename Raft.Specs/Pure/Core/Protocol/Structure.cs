@@ -18,7 +18,7 @@ internal static class Structure
     public static readonly IReadOnlyList<string> Later =
     [
         nameof(NodeStatus.AnnouncedCommit), nameof(ClientCall.TraceParent), nameof(EntriesAppended.AfterTerm),
-        nameof(ClientCall.DeadlineMs), nameof(ClientAnswer.FailureDetails),
+        nameof(ClientCall.DeadlineMs),
         nameof(ClientCall.WantsRelay), nameof(LedgerSnapshot.TakenMs), nameof(LedgerSnapshot.IsSuspect),
         nameof(ReplayDigest.Shapes), nameof(ReplayDifference.Finding),
         nameof(HighWaterMark.Digest), nameof(HashReport.ReplayGeneration), nameof(HashReport.HashKind),
@@ -67,6 +67,7 @@ internal static class Structure
 
     private static IEnumerable<PropertyInfo> PropertiesOf(Type type) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+            .Where(property => property.PropertyType != typeof(FailureDetails))     // only some answers carry it
             .Where(property => property.GetMethod!.IsPublic || Later.Contains(property.Name));
 
     private static IEnumerable<string> Parts(object value) =>
