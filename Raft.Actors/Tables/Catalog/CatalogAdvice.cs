@@ -57,6 +57,8 @@ internal static class CatalogAdvice
     {
         OtherType(var path, var stored, var own, var isKey) =>
             $"is stored as {stored}, and this release has {own}. {Instead(path, isKey, nextVersion)}",
+        HidesNulls(var path) =>
+            $"can be null in stored data, and this release lacks its '?'. {Instead(path, isKey: false, nextVersion)}",
         BecameAbstract(var path, var isKey) =>
             $"is stored without a subclass, so it cannot be abstract. {Instead(path, isKey, nextVersion)}",
         OtherKey(var path, var stored, var own) =>

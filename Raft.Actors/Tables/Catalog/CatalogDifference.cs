@@ -36,6 +36,9 @@ internal abstract record CatalogDifference
 
     public sealed record OtherType(string Path, Shape Stored, Shape Own, bool IsKey) : At(Path);
 
+    /// <summary>A reference was added with a <c>?</c>, so its removal is no rollback.</summary>
+    public sealed record HidesNulls(string Path) : At(Path);
+
     public sealed record BecameAbstract(string Path, bool IsKey) : At(Path);
 
     /// <summary>A record by which something is sorted has other properties, or another order.</summary>

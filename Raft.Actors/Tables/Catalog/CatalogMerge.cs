@@ -139,6 +139,8 @@ internal sealed class CatalogMerge
             (stored, _addsName) = (wider, true);
         }
 
+        if ((stored.AllowsNull, own.AllowsNull) is (true, false))
+            return Refuse(stored, new HidesNulls(path));
         if (IsAbstract(own) && !IsAbstract(stored))
             return Refuse(stored, new BecameAbstract(path, isKey));
         if (CatalogFacts.Renumbered(stored, own) is var (name, was, now))

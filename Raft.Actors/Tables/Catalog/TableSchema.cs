@@ -157,7 +157,7 @@ internal sealed record TableSchema(
     /// <summary>A hash of the tables that migrations create, or 0.</summary>
     public ulong HashOfMigrated() => FieldHash.Sum(
         Steps.Where(step => step.Kind == StepKind.Migrate).Select(step => DeclaredRoot.Find(step.Path)).OfType<Shape>(),
-        table => FieldHash.Empty.And(table.WriteTo(new CompactWriter()).Written.Span).Value);
+        table => FieldHash.Empty.And(table.WithoutNulls().WriteTo(new CompactWriter()).Written.Span).Value);
 
     /// <summary>What the release declares when its steps up to a version are complete.</summary>
     public TableSchema At(int completeVersion) => completeVersion < Begins ? Earlier!.At(completeVersion) : this;

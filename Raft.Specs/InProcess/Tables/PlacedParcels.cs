@@ -1,8 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
-using Raft.Specs.InProcess.AspNetCore;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
 
 namespace Raft.Specs.InProcess.Tables;
@@ -26,8 +24,7 @@ internal static class PlacedParcels
 
     public static PlacedHosts Hosts(Release release, int shards) => new(size: 5, shards)
     {
-        Services = services => services.AddSingleton(release).AddSingleton<ILoggerProvider>(release.Log)
-            .AddRaftClient<Parcels>("bank"),
+        Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
         OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
             "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
     };
@@ -55,8 +52,6 @@ internal static class PlacedParcels
     {
         public System.Collections.Concurrent.ConcurrentBag<TableEngine> Engines { get; } = [];
 
-        public LogLines Log { get; } = new(typeof(Akka.Actor.ActorSystem).FullName!);
-
         public bool HasIndex { get; set; }
 
         public bool Migrates { get; set; }
@@ -68,6 +63,9 @@ internal static class PlacedParcels
         public bool IsMisnamed { get; set; }
 
         public int Vat { get; set; }
+
+        /// <summary>The default with which an earlier release has added the rate, or null.</summary>
+        public int? FirstVat { get; set; }
 
         public void Pace(int rows) => Engines.ToList().ForEach(engine => engine.RowsOfAChore = rows);
     }
@@ -88,6 +86,8 @@ internal static class PlacedParcels
                 Declare(weight => new MisnamedParcel(weight), _ => 0);
             else
                 Declare(weight => new Parcel(weight), parcels => parcels.Seek().Count());
+            if (release.FirstVat is { } first)
+                FirstDefault("parcels.Vat", first);
             if (release.HasDrop)
                 Drop(2, "labels");
             if (release.HasSecondDrop)

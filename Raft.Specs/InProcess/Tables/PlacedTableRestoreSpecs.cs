@@ -54,7 +54,7 @@ public sealed class PlacedTableRestoreSpecs
     }
 
     [Fact]
-    public async Task A_restored_set_warns_of_the_defaults_that_it_assumes()
+    public async Task A_restored_set_gets_the_first_default_from_its_release()
     {
         var release = new Release();
         await using var set = await Hosts(release, shards: 1).Found(0, 1, 2);
@@ -62,7 +62,6 @@ public sealed class PlacedTableRestoreSpecs
         await set.Online(0, "backup", set.Backup);
         await DeployVat(set, release, 19);
         await set.Stop(0, 1, 2);
-        Assert.DoesNotContain(release.Log.All, line => line.Contains("The restored data"));
         for (var host = 0; host < 3; host++)
             Directory.Delete(set.Shop.Data(host), recursive: true);
 
@@ -71,7 +70,7 @@ public sealed class PlacedTableRestoreSpecs
         await set.Start(0, 1, 2);
         await set.Settled();
 
-        Assert.Contains(release.Log.All, line => line.Contains("gets the defaults parcels.Vat = 21"));
+        Assert.Equal(19, await set.Shop[1].GetRequiredService<IRaftClient<Parcels>>().Read(new Weigh("any")));
     }
 
     [Fact]
@@ -90,12 +89,11 @@ public sealed class PlacedTableRestoreSpecs
         var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
 
         Assert.Equal(21, await VatAfterRestore(staging.Backup, shard: 1));
-        Assert.Contains("bank-2: parcels.Vat = 19", (await Restore(2, set.Backup, 2)).Error);
+        Assert.Contains("parcels.Vat = 19", (await Restore(2, set.Backup, 2)).Error);
         Assert.Contains("tables of bank-9", (await Restore(2, set.Backup, 2, "--defaults-from", "bank-9")).Error);
         Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 1, "--defaults-from", "bank-2"));
         Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2));
-        Assert.Contains("release: parcels.Vat = 21", (await Restore(2, set.Backup, 2)).Error);
-        Assert.Equal(21, await VatAfterRestore(set.Backup, shard: 2, "--defaults-from", "release"));
+        Assert.Equal(19, await VatAfterRestore(set.Backup, shard: 2, "--defaults-from", "release"));
 
         Task<CliRun> Restore(int code, string backup, int shard, params string[] more) => set.Online(code,
         [
@@ -114,7 +112,7 @@ public sealed class PlacedTableRestoreSpecs
     private static async Task DeployVat(PlacedHosts set, Release release, int vat)
     {
         await set.Stop(0, 1, 2);
-        release.Vat = vat;
+        (release.Vat, release.FirstVat) = (vat, release.FirstVat ?? vat);
         await set.Start(0, 1, 2);
         await Write(set, vat);
         await set.Settled();

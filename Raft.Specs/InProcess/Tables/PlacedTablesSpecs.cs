@@ -43,7 +43,7 @@ public sealed class PlacedTablesSpecs
         }
 
         var rebuild = await set.Online(1, "tables", "--group", "bank-1", "--rebuild-index", "parcels:Size");
-        Assert.Contains("there is no index", rebuild.Error);
+        Assert.Contains("no index", rebuild.Error);
         var drop = await set.Raft("tables", "--group", "bank-1", "--drop-index", "a:B,C");
         Assert.Matches("no index|finish the rollout", drop.Error);
 

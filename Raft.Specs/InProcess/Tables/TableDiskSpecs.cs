@@ -113,7 +113,7 @@ public sealed class TableDiskSpecs : IDisposable
 
         users.Deploy(Indexed, _ward.Follower);
 
-        Assert.Equal(2, users.Send(new Put(2, "bob")));
+        Assert.Equal(1, users.Send(new Put(1, "ana")));     // only a new value would wait for the unique index
         Assert.Contains(
             _ward.Leader.Group().Problems(), one => one.Message(true).Contains($"disk of {full.Name} is almost full"));
         full.ImagesOf(_ward.Group).FreeBytes = 1 << 30;

@@ -70,6 +70,7 @@ public sealed class TableEditSpecs : TableBench
     [Fact]
     public void An_old_release_keeps_a_stored_null_and_adds_none()
     {
+        Deploy<Named>();
         Load(Deploy<MaybeNamed>(), 2, key => new(1, key == 1 ? null : "ana"));
         var old = Deploy<Named>();
 

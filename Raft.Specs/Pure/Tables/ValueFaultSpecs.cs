@@ -77,6 +77,23 @@ public sealed class ValueFaultSpecs : TableBench
     }
 
     [Fact]
+    public void A_release_cannot_remove_a_question_mark_but_can_roll_back_one_that_was_added()
+    {
+        Deploy<Memo>();
+        Deploy<LooseMemo>();
+        Deploy<Memo>();
+        Assert.Null(Engine.Mismatch);
+
+        Deploy<StrictMemo>();
+        Assert.Contains("'items.Note' can be null in stored data", Engine.Mismatch);
+        Assert.Contains("'items.Tags' can be null in stored data", Engine.Mismatch);
+
+        Deploy<StrictMemo>((release, table) => release.Migrates(
+            table, (Memo old) => new StrictMemo(old.Title, old.Note ?? "", []), row => new(row.Title, row.Note, [])));
+        Assert.Null(Engine.Mismatch);
+    }
+
+    [Fact]
     public void An_indexed_value_that_with_leaves_stale_is_refused()
     {
         var items = Deploy<User>();
@@ -129,6 +146,12 @@ public sealed class ValueFaultSpecs : TableBench
     private sealed record Post(
         RaftList<string> Tags, RaftList<string?>? Gaps = null, RaftMap<string, RaftList<string>>? Links = null,
         ImmutableArray<string>? Short = null);
+
+    private sealed record Memo(string Title, string? Note, RaftList<string?> Tags);
+
+    private sealed record LooseMemo(string? Title, string? Note, RaftList<string?> Tags);
+
+    private sealed record StrictMemo(string Title, string Note, RaftList<string> Tags);
 
     private sealed record LooseUser(string Email, int Logins, [RaftIndex(Unique = true)] string Key);
 

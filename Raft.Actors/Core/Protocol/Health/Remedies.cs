@@ -166,7 +166,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.FillFailing => ("No data is lost. Correct that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending, and all later ones wait behind it. Deploy a release that knows its command, or "
-            + "end it with CancelTimer. If only a property is unknown, you can also drop that and activate the drop.", null),
+            + "end it with CancelTimer. If only a property is unknown, you can also drop that and activate the drop.",
+            null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

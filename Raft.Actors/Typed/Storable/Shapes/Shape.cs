@@ -46,11 +46,20 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     private const string KeyMark = "[key]";
 
+    // The bit of a former nullable type. Only a nullable value type can have had one, so 0.8.0 keeps and ignores it.
+    private const int NullBit = 4;
+
     /// <summary>Whether it is a nullable value type. Any reference can be null in stored data.</summary>
     public bool IsNullable { get; init; }
 
     /// <summary>A bit for each narrower type that a catalog has had here. Version 0.7.0 reads only 0.</summary>
     public byte FormerTypes { get; init; }
+
+    /// <summary>
+    /// Whether a reference has a <c>?</c>; null if that is not known. Only true is stored, so in a catalog it means
+    /// that the reference was added with one.
+    /// </summary>
+    public bool? AllowsNull { get; init; }
 
     /// <summary>The JSON of a property in data that lacks it, or null if it is required.</summary>
     public string? Default { get; init; }
@@ -89,10 +98,12 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
     public static Shape Read(ref CompactReader from, int depth = 0)
     {
         var (name, kind, type, bits) = (from.Text(), from.UpTo((byte)ShapeKind.Recursive), from.Text(), from.UpTo(31));
+        var allowsNull = (bits & (NullBit | 1)) == NullBit;
         var shape = new Shape(name, (ShapeKind)kind, type, [])
         {
             IsNullable = bits % 2 == 1,
-            FormerTypes = (byte)(bits / 2),
+            AllowsNull = allowsNull ? true : null,
+            FormerTypes = (byte)((allowsNull ? bits - NullBit : bits) / 2),
             Default = from.Text() is { Length: > 0 } json ? json : null,
             Since = from.Number(),
             DefaultSince = from.Number(),
@@ -106,7 +117,8 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
 
     public CompactWriter WriteTo(CompactWriter to)
     {
-        to.Text(Name).Byte((byte)Kind).Text(Type).Byte((byte)((2 * FormerTypes) + (IsNullable ? 1 : 0)))
+        to.Text(Name).Byte((byte)Kind).Text(Type)
+            .Byte((byte)((2 * FormerTypes) | (IsNullable ? 1 : 0) | (AllowsNull == true ? NullBit : 0)))
             .Text(Default ?? "").Number(Since).Number(DefaultSince).Text(Elements).Number(Parts.Length);
         foreach (var part in Parts)
             part.WriteTo(to);
@@ -132,6 +144,10 @@ internal sealed record Shape(string Name, ShapeKind Kind, string Type, Immutable
         DefaultSince = revision,
         Parts = [.. Parts.Select(part => part.AddedAt(revision))],
     };
+
+    /// <summary>This shape as version 0.8.0 describes it.</summary>
+    public Shape WithoutNulls() =>
+        this with { AllowsNull = null, Parts = [.. Parts.Select(one => one.WithoutNulls())] };
 
     /// <summary>This shape and all that it contains.</summary>
     public IEnumerable<Shape> Flatten() => Parts.SelectMany(part => part.Flatten()).Prepend(this);

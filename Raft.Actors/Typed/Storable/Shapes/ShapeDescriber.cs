@@ -42,6 +42,20 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
     private static bool IsUnnamed(object? value) =>
         value is Enum && !value.GetType().IsDefined(typeof(FlagsAttribute)) && !Enum.IsDefined(value.GetType(), value);
 
+    private static NullabilityInfo NullabilityOf(MemberInfo member) => member is PropertyInfo property
+        ? new NullabilityInfoContext().Create(property)
+        : new NullabilityInfoContext().Create((FieldInfo)member);
+
+    private static Shape WithNulls(Shape shape, NullabilityInfo declared) => shape with
+    {
+        AllowsNull = declared.Type.IsValueType || declared.ReadState == NullabilityState.Unknown
+            ? null
+            : declared.ReadState == NullabilityState.Nullable,
+        Parts = shape.Kind == ShapeKind.Collection && shape.Parts.Length == declared.GenericTypeArguments.Length
+            ? [.. shape.Parts.Zip(declared.GenericTypeArguments, WithNulls)]
+            : shape.Parts,
+    };
+
     private static ulong BitsOf(FieldInfo member) => Convert.ToUInt64($"{member.GetValue(null):X}", 16);
 
     private static string NameOf(Type type) => TypeNames.Of(type)?.Name ?? TypeNames.Show(type);
@@ -159,7 +173,8 @@ internal sealed class ShapeDescriber(JsonFormat format, bool isForCatalog = fals
             var elements = stored.Declared.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames ?? [];
             var hasDefault = TryDefault(contract, member, stored, out var value);
             var isDeclared = !hasDefault && isForCatalog && TryDeclaredDefault(contract, member, stored, out value);
-            yield return Describe(member.PropertyType, special) with
+            var shape = Describe(member.PropertyType, special);
+            yield return (isForCatalog ? WithNulls(shape, NullabilityOf(stored.Declared)) : shape) with
             {
                 Name = member.Name,
                 CodeName = stored.Declared.Name,

@@ -73,7 +73,7 @@ public sealed class HostedShardsSpecs : IDisposable
         using var host = await Start<Bank>(2);
         var groups = (await host.Services.GetRequiredService<IRequiredActor<Bank>>().GetRaftShards()).Groups;
         await Task.WhenAll(groups.Select(group => group.Leadership.WaitUntilLeader(MaxWait)));
-        await Task.WhenAll(groups.Select(group => group.Client.For<Bank>().Send(new Deposit("ana", 1))));
+        await Task.WhenAll(groups.Select(group => group.Client.For<Bank>().Send(new Deposit("", 1))));
 
         await Expect(HealthStatus.Healthy, "2 of 2");
         await groups[1].Stop();
