@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 // The code in retries.md and effects.md.
 namespace Shop.Payments;
@@ -70,4 +71,13 @@ public interface IPayments
 {
     /// <summary>Charges once for each key. Returns false if the card is declined, and throws if in doubt.</summary>
     Task<bool> Charge(string key, string cardToken, decimal amount, CancellationToken cancel);
+}
+
+public static class Owners
+{
+    public static void Check(string owner, string caller)
+    {
+        if (owner != caller)
+            throw new CommandFailedException("this is not your order") { Code = FailureCodes.Forbidden };
+    }
 }
