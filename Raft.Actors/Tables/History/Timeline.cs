@@ -19,8 +19,8 @@ internal readonly record struct TimeClaim(long From, long To, long Index, bool I
 /// The files have readings of the clock: the time of each result, and a proof in each log file, which is how a quiet
 /// period shows. The state between two results holds for the times between their readings. A clock can jump, so only
 /// the times between close readings have certainly occurred. A longer silence counts too if the cluster's own clock
-/// agrees with its length, or as far as all earlier readings are lower and all later ones higher. A time that two
-/// states claim has occurred twice, and is refused like one that none claims.
+/// agrees with its length, or, if no later reading is lower than its end, as far as all earlier ones are lower. A time
+/// that two states claim has occurred twice, and is refused like one that none claims.
 /// </para>
 /// </summary>
 internal sealed class Timeline
@@ -126,7 +126,7 @@ internal sealed class Timeline
                 continue;
 
             // The clock has gone back below this reading, so an earlier silence may have been a jump ahead.
-            EndBefore(silences, lowest);
+            DropFrom(silences, lowest);
             var (from, to) = quiet.BoundsWith(proofs);
             var claim = new TimeClaim(0, 0, quiet.Last, quiet.IsRestorable);
             var isSteady = quiet.IsSteady(_closeMs);
@@ -151,14 +151,11 @@ internal sealed class Timeline
             yield return silence;
     }
 
-    private static void EndBefore(Stack<TimeClaim> silences, long instant)
+    /// <summary>Not even its beginning stays, because nothing tells when the clock came back.</summary>
+    private static void DropFrom(Stack<TimeClaim> silences, long instant)
     {
         while (silences.TryPeek(out var last) && last.To >= instant)
-        {
             silences.Pop();
-            if (last.From < instant)
-                silences.Push(last with { To = instant - 1 });
-        }
     }
 
     /// <summary>Divides the log at each result, and where entries are missing or cannot be read.</summary>

@@ -51,6 +51,18 @@ public sealed class WrongClockSpecs : HistoryBench
     }
 
     [Fact]
+    public void Nothing_tells_whether_a_time_came_before_or_after_a_command_of_a_clock_that_was_ahead()
+    {
+        Write(Begin + 101);
+        Write(Begin + 102 + Day);
+        var corrected = Write(Begin + 105);
+        Idle(Begin + 110, Begin + 200);
+
+        Assert.False(IsRestorable(Begin + 104));
+        Assert.Equal(corrected, IndexAt(Begin + 106));
+    }
+
+    [Fact]
     public void A_time_that_has_come_twice_needs_a_position()
     {
         var first = Write(Begin + 101);

@@ -39,7 +39,7 @@ internal static class LogBackupMutants
         new("log backup: a jump of the clock counts as time that has passed", nameof(Timeline),
             "between.To - between.From < 2 * _closeMs", "between.To > 0") { Spec = nameof(WrongClockSpecs) },
         new("log backup: a jump that the clock has taken back counts as a silence", nameof(Timeline),
-            "EndBefore(silences, lowest);", "") { Spec = nameof(WrongClockSpecs) },
+            "DropFrom(silences, lowest);", "") { Spec = nameof(WrongClockSpecs) },
         new("log backup: the return of a clock that was behind counts as a silence", nameof(Timeline),
             "highest = Math.Max(highest, instants[^1]);", "") { Spec = nameof(WrongClockSpecs) },
         new("log backup: a missing file is passed over", nameof(ShardHistory),
