@@ -144,9 +144,11 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
             throw new CheckFailed($"{text} gives {position}, and lacks {acknowledged}");
 
         // The results around the position agree with the time, as far as the clocks have run steadily.
+        // A step has the position of the last result before it, although entries without a result can follow that.
+        var result = applied.UpTo(id, position).Position;
         var (first, last) = (
-            _steps.Select(step => step.Position).Where(one => one <= position).DefaultIfEmpty(-InFlight).Max(),
-            _steps.Select(step => step.Position).Where(one => one >= position).DefaultIfEmpty(long.MaxValue).Min());
+            _steps.Select(step => step.Position).Where(one => one <= result).DefaultIfEmpty(-InFlight).Max(),
+            _steps.Select(step => step.Position).Where(one => one >= result).DefaultIfEmpty(long.MaxValue).Min());
         if (results.Find(one => one.UtcMs > 0 && one.UtcMs <= utcMs != one.Position <= position
             && !_hasWrongTime && one.Position > first + InFlight && one.Position < last
             && shard.Sections.Any(section => section.After < shard.IndexOf(one.Position)
