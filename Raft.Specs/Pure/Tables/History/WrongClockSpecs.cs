@@ -63,6 +63,17 @@ public sealed class WrongClockSpecs : HistoryBench
     }
 
     [Fact]
+    public void A_step_back_proves_none_of_the_times_that_it_passes()
+    {
+        Write(Begin + Day);
+        Write(Begin + Day - 20);
+        Write(Begin + 105);
+        Idle(Begin + 110, Begin + 200);
+
+        Assert.False(IsRestorable(Begin + Day - 10));
+    }
+
+    [Fact]
     public void A_time_that_has_come_twice_needs_a_position()
     {
         var first = Write(Begin + 101);
