@@ -48,6 +48,9 @@ internal readonly record struct QuietPeriod(long First, ClockReading? Start)
         StartsAt ?? TimesAt(proofs, proofs.FirstOrDefault(), isAfter: true).DefaultIfEmpty(long.MaxValue).Max(),
         EndsAt ?? TimesAt(proofs, proofs.LastOrDefault(), isAfter: false).DefaultIfEmpty(long.MinValue).Min());
 
+    /// <summary>Whether the clock was set back from beyond some instants to before them, which shows none of them.</summary>
+    public bool StepsBackOver(TimeClaim instants) => EndsAt < instants.From && instants.To < StartsAt;
+
     /// <summary>Whether the time of day has moved on no further than the cluster's clock.</summary>
     public bool IsSteady(long toleranceMs) =>
         End?.UtcMs - Start?.UtcMs <= End?.ClockMs - Start?.ClockMs + toleranceMs;

@@ -138,6 +138,8 @@ internal sealed class Timeline
                     continue;
                 var between = claim with { From = instant + 1, To = instants[at + 1] - 1 };
                 var isInside = from < between.From && between.To < to;
+                if (quiet.StepsBackOver(between) && proofs.Count == 0)
+                    continue;
                 if (between.To - between.From < 2 * _closeMs || (isSteady && isInside))
                     yield return between;
                 else if (isInside && between.To > highest)
