@@ -110,7 +110,7 @@ internal sealed record GroupHistory(string Name, List<long> Ids, List<ShardHisto
         return Damaged.Find(file => string.CompareOrdinal(file, last) > 0) is { } later
             ? throw new InvalidDataException(
                 $"{later} cannot be read, and may have later writes. To go on without it, move it out of the folder")
-            : Shards.ConvertAll(shard => shard.LastIndex);
+            : Shards.ConvertAll(shard => shard.LatestIndex());
     }
 
     private string PositionsOf(IEnumerable<long> indexes) =>

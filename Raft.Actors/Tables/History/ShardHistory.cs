@@ -102,6 +102,19 @@ internal sealed class ShardHistory
             + $"log backup was interrupted. The times around it have position {PositionAt(first)}");
     }
 
+    /// <summary>
+    /// The last entry, if it is the latest one. Data that was put back to a copy from before all files contradicts none
+    /// of them. Its log then lies before a gap, and only its times show that it is the later one.
+    /// </summary>
+    public long LatestIndex() =>
+        Spans.SkipLast(1).LastOrDefault(span => TimesOf(Spans[^1]) is [_, ..] times
+            && TimesOf(span).LastOrDefault() > times.Max() + Timeline.SkewMs) is { Last: var rival }
+            ? throw new InvalidDataException(
+                $"position {PositionAt(rival)} of {Name} has a later time than {PositionAt(LastIndex)}, so either may "
+                + "be the latest. Its data has been put back to an earlier copy, or a clock was wrong. Name position "
+                + $"{PositionAt(rival)} or {PositionAt(LastIndex)}, or separate their files into two folders")
+            : LastIndex;
+
     public bool HasBackupWithin(long first, long last) =>
         _backups.Exists(one => first <= one.Index && one.Index <= last);
 
@@ -170,6 +183,15 @@ internal sealed class ShardHistory
             return null;                        // it matters only to a command that needs this file
         }
     }
+
+    /// <summary>The times that the files of a span prove, in the order of their entries.</summary>
+    private List<long> TimesOf(LogSpan span) =>
+    [
+        .. _sections.Where(one => span.Backups[0].Index <= one.Last && one.Last <= span.Last)
+            .Select(one => (Index: one.Last, Ms: one.ProvenMs))
+            .Concat(span.Backups.Select(one => (one.Index, Ms: one.Record.TakenMs)))
+            .Order().Select(one => one.Ms).Where(time => time > 0),
+    ];
 
     private List<LogSection> Reach(long after, long last)
     {

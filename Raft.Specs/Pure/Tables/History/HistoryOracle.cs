@@ -42,6 +42,14 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
         }
     }
 
+    /// <summary>Only a wrong clock before a gap can make the end of the log doubtful.</summary>
+    public void CheckLatest(GroupHistory history)
+    {
+        using var tables = Refusable(() => folder.RollTo(history, RestorePoint.Latest), out var refusal);
+        if (tables is null && !((_steps.Count > 0 || _hasWrongTime) && refusal.Contains("either may be the latest")))
+            throw new CheckFailed($"the latest state is refused: {refusal}");
+    }
+
     public void CheckAll()
     {
         Check();

@@ -65,6 +65,27 @@ public sealed class PutBackSpecs : HistoryBench
         Assert.Contains("different entries at position 4", Refusal(() => Stored.IndexesAt(RestorePoint.Latest)));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(60, true)]
+    public void If_the_first_log_begins_beyond_the_second_only_the_times_show_that_it_is_not_the_latest(
+        long seconds, bool isPutBack)
+    {
+        Folder.Bytes.Clear();
+        BackUp(7);
+        Copy(8);
+        var first = Folder.Backups[0].Records[0];
+        using var backup = MemoryFolder.BackupOf(
+            first with { Snapshot = first.Snapshot with { Index = 3 }, TakenMs = seconds * 1000 }, [0]);
+        Folder.Add(seconds * 1000, StoredBackup.Extension, MemoryFolder.BytesOf(backup));
+
+        if (isPutBack)
+            Assert.Contains("Name position 3 or 5", Refusal(() => Stored.IndexesAt(RestorePoint.Latest)));
+        else
+            Assert.Equal([5], Stored.IndexesAt(RestorePoint.Latest));
+        Assert.Equal([3], Stored.IndexesAt(new(Positions: [3])));
+    }
+
     private static ShardCopy CopyFrom(LogCursor stored, List<LogEntry> log, Stream file)
     {
         var copy = new ShardCopy(file, 0, stored, [new("leader")], new(8000, log.Count));

@@ -71,7 +71,7 @@ internal sealed class SimulatedLogBackup
             TimeSpan.FromSeconds(30)))
             throw new CheckFailed($"the log backup does not reach {wanted}");
         var history = _folder.Histories.Single(one => one.Ids[0] == _ends[0].History);
-        _folder.RollTo(history, RestorePoint.Latest).Dispose();
+        _oracle.CheckLatest(history);
         _oracle.CheckAll();
         var span = history.Shards[0].Spans[_random.Next(history.Shards[0].Spans.Count)];
         var position = history.Shards[0].PositionAt(_random.NextInt64(span.Backups[0].Index, span.Last + 1));
