@@ -82,19 +82,20 @@ internal sealed class BackupVerb : ClientVerb
     private async Task<int> SaveInFolder(
         ParseResult line, BackupFolder folder, TimeSpan? interval, CancellationToken stop)
     {
-        for (var hasSaved = false; ; await Task.Delay(interval!.Value, stop))
+        for (var goesOn = false; ; await Task.Delay(interval!.Value, stop))
         {
             try
             {
                 var file = folder.Next(DateTimeOffset.UtcNow);
+                folder.Mark.Set();
                 var code = await Save(line, file, stop);
-                hasSaved |= code == ExitCode.Done;
+                goesOn |= code == ExitCode.Done && interval is not null;
                 // The old backups stay until there is a newer one.
                 code = code == ExitCode.Done ? DeleteOld(line, folder, file) : code;
                 if (interval is null)
                     return code;
             }
-            catch (Exception broken) when (hasSaved && broken is IOException or UnauthorizedAccessException)
+            catch (Exception broken) when (goesOn && broken is IOException or UnauthorizedAccessException)
             {
                 WriteError(line, $"the next backup follows later: {broken.Message}");
             }
@@ -103,7 +104,6 @@ internal sealed class BackupVerb : ClientVerb
 
     private int DeleteOld(ParseResult line, BackupFolder folder, string newest)
     {
-        folder.Mark.Set();
         if (folder.Mark.Conflict is { } conflict)
         {
             WriteError(line, $"no old backup in the folder was deleted, because {conflict}");
