@@ -39,6 +39,7 @@ internal sealed record NodePlan(ConfigSource Source, Config Config, HostSettings
         IReadOnlyList<string> files, IReadOnlyList<string> settings, string? data, Func<Config, ICourse> readCourse) =>
         Read(files, settings, data, plan =>
         {
+            FoundersRule.Check(plan.Raft, plan.Autopilot);
             var course = readCourse(plan.Config);
             var log = plan.Host.Log with { IsCourse = course.HasConsole };
             return (plan with { Course = course, Host = plan.Host with { Log = log } }).Secure().CheckFolderAndPorts();

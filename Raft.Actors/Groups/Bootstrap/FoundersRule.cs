@@ -19,18 +19,27 @@ internal static class FoundersRule
     public static Founders? Of(NodeRecipe recipe, AutopilotSettings? autopilot, bool isSimulated)
     {
         var (settings, given) = (recipe.Settings, recipe.Settings.Consensus.Founders);
-        var places = autopilot is null
-            ? settings.ListedMembers.Members.Values.Select(member => member.Place)
-            : [autopilot.Founder];
-        var isLocal = isSimulated || places.All(HostNames.IsOnLoopback);
-        if (given == Founders.Majority && !isLocal)
-            throw new RaftConfigException(
-                "raft.founders", "majority",
-                "it needs members on loopback, because servers without their volumes would begin an empty cluster. "
-                + "Delete the setting. A cluster with data needs no other step, and a new one needs raft bootstrap");
+        if (!isSimulated)
+            Check(settings, autopilot);
+        var isLocal = isSimulated || IsOnLoopback(settings, autopilot);
         var isPlaced = recipe.Shard is not null && settings.Replicas > 0;
         if (!settings.HasAutoFounders || !isLocal || isPlaced)
             return given;
         return isSimulated ? Founders.Majority : Founders.All;      // a test may crash a node before the first election
     }
+
+    /// <summary>Checks the setting of a node in a real network.</summary>
+    /// <exception cref="RaftConfigException">It lets a part of the servers begin a cluster.</exception>
+    public static void Check(RaftSettings settings, AutopilotSettings? autopilot)
+    {
+        if (settings.Consensus.Founders == Founders.Majority && !IsOnLoopback(settings, autopilot))
+            throw new RaftConfigException(
+                "raft.founders", "majority",
+                "it needs members on loopback, because servers without their volumes would begin an empty cluster. "
+                + "Delete the setting. A cluster with data needs no other step, and a new one needs raft bootstrap");
+    }
+
+    private static bool IsOnLoopback(RaftSettings settings, AutopilotSettings? autopilot) => autopilot is null
+        ? settings.ListedMembers.Members.Values.All(member => HostNames.IsOnLoopback(member.Place))
+        : HostNames.IsOnLoopback(autopilot.Founder);
 }

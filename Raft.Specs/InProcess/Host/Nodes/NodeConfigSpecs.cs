@@ -74,6 +74,10 @@ public sealed class NodeConfigSpecs : IDisposable
     [InlineData("raft.host.log.level = loud", ":4: raft.host.log.level = loud: must be one of info, warning, error")]
     [InlineData("raft.host.max-apply-lag = -1",
         ":4: raft.host.max-apply-lag = -1: must be a whole number from 0 to 1000000000")]
+    [InlineData("raft { founders = majority, members.node-3 = \"db.test:9001\" }",
+        ":4: raft.founders = majority: it needs members on loopback, because servers without their volumes would "
+        + "begin an empty cluster. Delete the setting. A cluster with data needs no other step, and a new one needs "
+        + "raft bootstrap")]
     [InlineData("raft.node = node-9", ":4: raft.node = node-9: is not one of raft.members (node-1, node-2)")]
     [InlineData("raft.batch.max-size = 4MiB", ":4: raft.batch.max-size = 4MiB: with 16384 bytes around it, "
         + "it must fit into akka.remote.dot-netty.tcp.maximum-frame-size, which is 4194304")]
