@@ -32,7 +32,7 @@ internal sealed class RoleView
         if (isOn == _isOnHold)
             return false;
         _isOnHold = isOn;
-        BeginPeriod();
+        BeginPeriod()?.Cancel();
         return true;
     }
 
@@ -41,9 +41,9 @@ internal sealed class RoleView
         var before = _leading;
         var ended = now.Role == NodeRole.Leader && now.Term == _now?.Term ? null : _leading;
         _leading = now.Role != NodeRole.Leader ? null : (ended is null ? _leading : null) ?? new();
-        if (_leading != before)
-            BeginPeriod();
+        var period = _leading == before ? null : BeginPeriod();
         _now = now;
+        period?.Cancel();                       // only now, so that cancelled work sees the new role
         ended?.Cancel();
     }
 
@@ -54,11 +54,12 @@ internal sealed class RoleView
             Show(last with { Role = NodeRole.Follower, Leader = null });
     }
 
-    private void BeginPeriod()
+    /// <summary>Returns the source of the period that ends, for the caller to cancel.</summary>
+    private CancellationTokenSource? BeginPeriod()
     {
         var ended = _period;
         _period = _leading is null ? null : new(new(), _isOnHold);
-        ended?.Source.Cancel();
+        return ended?.Source;
     }
 
     private sealed record Period(CancellationTokenSource Source, bool IsOnHold);
