@@ -1,4 +1,5 @@
 using System.Numerics;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Raft.Actors.Machines;
@@ -6,8 +7,8 @@ using Raft.Actors.Machines;
 namespace Warehouse;
 
 /// <summary>
-/// Corrects the OpenAPI document. ASP.NET Core gives no type to a value that has a converter, and calls a number that
-/// can be NaN an object.
+/// Corrects the OpenAPI document. ASP.NET Core gives no type to a value that has a converter, calls a number that can
+/// be NaN an object, and leaves out the further properties of an error.
 /// </summary>
 public sealed class ValueSchemas : IOpenApiSchemaTransformer
 {
@@ -22,6 +23,15 @@ public sealed class ValueSchemas : IOpenApiSchemaTransformer
             schema.Type = text;
         else if (type == typeof(double) || type == typeof(float))
             (schema.Type, schema.AnyOf) = (JsonSchemaType.Number | text, null);
+        else if (type == typeof(ProblemDetails))
+            DescribeError(schema);
         return Task.CompletedTask;
+    }
+
+    private static void DescribeError(OpenApiSchema schema)
+    {
+        schema.AdditionalPropertiesAllowed = true;
+        foreach (var name in (string[])["code", "index", "errorId"])
+            schema.Properties![name] = new OpenApiSchema { Type = JsonSchemaType.String };
     }
 }
