@@ -1,7 +1,7 @@
 namespace Raft.Actors.Machines;
 
 // The hashes of the key-value store.
-public sealed partial class KeyValueMachine : IHashedState
+public sealed partial class KeyValueMachine
 {
     /// <inheritdoc/>
     /// <remarks>The first call after a restore reads all items. Later ones cost the same for any size.</remarks>

@@ -12,7 +12,7 @@ namespace Raft.Actors.Machines;
 /// The state machine limits what one command costs: see <see cref="StoreProblem"/>. It does not check the size of a key
 /// or a value, because the size of a command has a limit.
 /// </remarks>
-public sealed partial class KeyValueMachine : IDurableStateMachine
+public sealed partial class KeyValueMachine : IHashedState, IDurableStateMachine
 {
     /// <summary>The most bytes of keys and values in a page, or one larger item.</summary>
     public const int MaxListBytes = 1024 * 1024;
