@@ -1,7 +1,8 @@
+using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Runtime.Node;
 using Raft.Specs.InProcess.Runtime.Storage;
-using Raft.Testing.Simulation;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 
@@ -15,9 +16,9 @@ public sealed class LostEverywhereSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _node.DisposeAsync();
 
-    /// <summary>The message names a section of repairs.md. This is its second way.</summary>
+    /// <summary>The message names a section of repairs.md. This is its second way, which loses entries.</summary>
     [Fact]
-    public async Task A_single_node_serves_clients_after_the_repair_that_its_own_message_names()
+    public async Task A_single_node_serves_clients_after_the_repair_and_the_recovery_that_its_messages_name()
     {
         _node.Start();
         for (var i = 1; i <= 20; i++)
@@ -34,30 +35,15 @@ public sealed class LostEverywhereSpecs : IAsyncLifetime
 
         _node.Rows("PRAGMA wal_checkpoint(TRUNCATE)");
         _node.Start();
+        await Wait.Until("it reports the loss", () => _node.Group.Problems().Any(
+            one => one.Code == ProblemCode.EntriesLost && one.Remedy.Contains("raft recover")));
+        await _node.Stop();
+
+        await _node.Recover();
+        _node.Start();
 
         Assert.IsType<CommandAnswer.Committed>(
-            await _node.Group.Client.Execute(KeyValues.Put("y", "1"), TimeSpan.FromSeconds(15)));
-    }
-
-    /// <summary>A power failure, and disks that report a write before it is durable.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void A_cluster_whose_nodes_all_lost_their_last_entry_elects_a_leader(int nodes)
-    {
-        var cluster = new SimulatedCluster(nodes);
-        cluster.Propose(cluster.Elect(), "write");
-        cluster.Run(TimeSpan.FromSeconds(2));
-        foreach (var node in cluster.All)
-            node.Crash();
-        foreach (var node in cluster.All)
-            node.Disk.LoseLast(1);
-        foreach (var node in cluster.All)
-            cluster.Restart(node);
-
-        cluster.Run(TimeSpan.FromMinutes(10));
-
-        Assert.NotNull(cluster.Leader);
+            await _node.Group.Client.Execute(KeyValues.Put("y", "1"), DiskNode.MaxWait));
     }
 
     private static byte[] Copy(string file)

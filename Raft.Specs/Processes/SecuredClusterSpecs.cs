@@ -186,6 +186,7 @@ public sealed class SecuredClusterSpecs : IDisposable
                 File.WriteAllText(Config(n), $$"""
                     raft.node = node-{{n}}
                     raft.members { {{string.Join(", ", members)}} }
+                    raft.founders = majority
                     raft.host.http.port = {{_clientPorts[n - 1]}}
                     {{more(n)}}
                     """);

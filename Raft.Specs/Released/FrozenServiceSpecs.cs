@@ -67,18 +67,17 @@ public sealed class FrozenServiceSpecs
     internal static async Task AssertTheServiceOpens(string frozen)
     {
         var cookie = await File.ReadAllTextAsync(Path.Combine(frozen, FrozenService.Cookie));
-        foreach (var price in (long[])[10, 12])
-        {
-            using var folder = TempFolder.Create("frozen");
-            Folders.Copy(Path.Combine(frozen, FrozenService.Folder), folder);
-            await using var service = await FrozenService.Start(folder, price);
-            var group = RaftGroups.Get(service.Services.GetRequiredService<ActorSystem>()).Find(FrozenService.Group)!;
+        using var folder = TempFolder.Create("frozen");
+        Folders.Copy(Path.Combine(frozen, FrozenService.Folder), folder);
 
-            Assert.Equal(FrozenService.User, await service.WithKeys(keys => keys.Unprotect(cookie)));
-            Assert.Equal(6 * price, await service.Client.Send(new FrozenService.Sell()));
-            await Wait.Until("only the changed price is reported", () =>
-                group.Problems().Any(problem => problem.Code == ProblemCode.ReplayDiffers) == (price != 10));
-        }
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => FrozenService.Start(folder, price: 12));
+        await using var service = await FrozenService.Start(folder, price: 10);
+
+        Assert.Contains(ProblemCode.ReplayDiffers.Name(), refusal.Message);
+        Assert.Equal(FrozenService.User, await service.WithKeys(keys => keys.Unprotect(cookie)));
+        Assert.Equal(60, await service.Client.Send(new FrozenService.Sell()));
+        var group = RaftGroups.Get(service.Services.GetRequiredService<ActorSystem>()).Find(FrozenService.Group)!;
+        Assert.DoesNotContain(group.Problems(), problem => problem.Code == ProblemCode.ReplayDiffers);
     }
 
     internal static Task AssertThePlacedSetOpens(string frozen) => OnEachHost<Tally>(

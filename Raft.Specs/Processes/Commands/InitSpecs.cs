@@ -91,6 +91,10 @@ public sealed class InitSpecs : IDisposable
     {
         CliRun? status = null;
         await Wait.Until(
+            "the cluster takes the order",
+            async () => (status = await CliRun.Run(["bootstrap", "--nodes", Urls(scheme), .. access])).Code == 0,
+            () => $"{status}");
+        await Wait.Until(
             "there is a leader",
             async () => (status = await CliRun.Run(["status", "--nodes", Urls(scheme), .. access])).Code == 0,
             () => $"{status}");

@@ -164,16 +164,16 @@ public sealed class OfflineSpecs
             cluster, 3, "recover", "--members", $"node-3={cluster.PeerAddressOf(3)}", "--yes", "--note", "by mistake");
         for (var node = 1; node <= 3; node++)
             cluster.Start(node);
-        foreach (var (node, value) in new[] { (1, "old"), (3, "new") })
-        {
-            await cluster.Until($"node-{node} knows a leader", async () =>
-                (await cluster.Status(node))?.Leader is not null);
-            using var put = await cluster.Put(node, "after", value);
-            Assert.True(put.IsSuccessStatusCode);
-        }
+        await cluster.Until("node-1 knows a leader", async () => (await cluster.Status(1))?.Leader is not null);
+        using var old = await cluster.Put(1, "after", "old");
+        await cluster.Until("node-3 leads, and knows that it is outnumbered", async () =>
+            await cluster.Status(3) is { Leader: not null, OtherHistories: not null }
+            && (await CliRun.Run("status", "--nodes", $"{cluster.AddressOf(3)}")).Error.Contains("[outnumbered]"));
+        var refused = await cluster.Send(3, HttpMethod.Put, "/v1/kv/after?timeout=1s");
 
-        Assert.Equal(0, recovered.Code);
-        Assert.Equal(("old", "new"), (await cluster.Get(1, "after"), await cluster.Get(3, "after")));
+        Assert.Equal((0, true, 503), (recovered.Code, old.IsSuccessStatusCode, refused.Status));
+        Assert.Equal(
+            ("old", null), (await cluster.Get(1, "after"), await cluster.Get(3, "after", "?consistency=stale")));
         Assert.Equal("node-3", (await cluster.Status(3))!.Leader);
         Assert.Contains("of another history", cluster[3].Output + cluster[1].Output, StringComparison.Ordinal);
     }

@@ -27,6 +27,7 @@ public sealed class NamedClusterSpecs
         var nodes = Enumerable.Range(1, 3).Select(i => lan.Start(
             i, "node", "--config", $"{lan.Folder}/c/machines/node-{i}/node-{i}.conf", "--data", lan.Folder)).ToList();
 
+        await lan.Run(0, $"{Curl} {Patiently} -X POST https://db1.test:8001/v1/bootstrap");
         await WriteThroughEach(lan);
         Assert.Contains("peers on db1.test.:9001 (bound to [::]:9001)", nodes[0].Output, StringComparison.Ordinal);
         foreach (var (machine, host) in new[] { (0, "db1.test."), (3, "db2.test") })

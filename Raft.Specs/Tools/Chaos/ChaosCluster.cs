@@ -247,6 +247,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
             include "{{common.Replace('\\', '/')}}"
             raft.members {
             {{string.Concat(members)}}}
+            raft.founders = all
             raft.snapshot {
               every-entries = 400
               retain-entries = 100

@@ -51,7 +51,7 @@ public sealed class MetricsTextSpecs : IDisposable
 
         Assert.NotEmpty(instruments);
         Assert.All(instruments.OfType<Histogram<double>>(), one =>
-            Assert.Contains(0.001, one.Advice?.HistogramBucketBoundaries ?? []));
+            Assert.Contains(one.Unit == "s" ? 0.001 : 0.75, one.Advice?.HistogramBucketBoundaries ?? []));
         Assert.All(instruments.OfType<Histogram<long>>(), one =>
             Assert.Contains(1_000_000, one.Advice?.HistogramBucketBoundaries ?? []));
     }

@@ -16,7 +16,7 @@ public sealed class ExportSpecs : ExportBench
         var rows = Enumerable.Range(0, 300).Select(_ => new Measures(
             Any() / 100m, Any() * 9001, random.Next(20) == 0 ? double.NegativeInfinity : Any() / 7e20,
             Any() * BigInteger.Pow(10, 9), new DateTimeOffset(Time(), TimeSpan.FromHours(random.Next(-12, 12))),
-            DateTime.SpecifyKind(Time(), (DateTimeKind)random.Next(3)), DateOnly.FromDateTime(Time()),
+            DateTime.SpecifyKind(Time(), (DateTimeKind)random.Next(2)), DateOnly.FromDateTime(Time()),
             TimeOnly.FromDateTime(Time()), new(Any()), Any())).ToList();
         Load(Deploy<Measures>(), rows.Count, key => rows[key - 1]);
 

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors;
 using Raft.Actors.Offline;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 using Raft.Specs.InProcess.Fixtures;
 
@@ -50,11 +52,19 @@ public sealed class SecondJournalSpecs : JournalPlaceSpecs
     [Theory]
     [InlineData("journal.db")]
     [InlineData("bank-journal.db")]
-    public async Task An_emptied_journal_inside_the_folder_is_only_damaged(string file)
+    public async Task An_emptied_journal_inside_the_folder_is_only_damaged_and_can_be_recovered(string file)
     {
         await Fill("old", file);
         await File.WriteAllBytesAsync(PathOf(file), []);
 
+        await using (var host = Host(file))
+        {
+            var group = Start(host, "old");
+            await Wait.Until("it reports the loss", () => group.Problems().Any(
+                problem => problem.Code == ProblemCode.EntriesLost));
+        }
+
+        await Recover("old", file);
         Assert.Equal(1, await Read("old", file));
     }
 

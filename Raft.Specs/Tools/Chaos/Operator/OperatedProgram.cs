@@ -67,7 +67,7 @@ internal abstract class OperatedProgram
               group = {{node.Group}}
               members { {{string.Join(", ", node.Members.Select(one => $"{one.Key} = \"{one.Value}\""))}} }
               join = {{(node.Joins ? "on" : "off")}}
-              {{(node.AwaitsAllFounders ? "founders = all" : "")}}
+              founders = {{(node.AwaitsAllFounders ? "all" : "majority")}}
               host.http.port = {{clients.Port}}
             }
             {{hocon}}
