@@ -201,7 +201,8 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
                 thread.Stop(
                     Explain(log[Math.Min(Applier.Hashes.Last.Index + 1, log.LastIndex)], failure)
                         + (node.Settings.IsDevelopment ? $".{InDevelopment.TrimEnd('.')}" : ""),
-                    new ReplayRefusedException(failure));
+                    // A release that is only too old changes no past, so the other shards of its host may run.
+                    failure is TooOldException ? failure : new ReplayRefusedException(failure));
             else if (found is not null && Stops)
                 Refuse(found);
             else

@@ -43,7 +43,7 @@ public sealed class SetFolderSpecs
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_host_whose_disk_was_replaced_founds_no_shard_but_one_that_started_late_does()
     {
-        await using var hosts = new GroupHosts(3);
+        await using var hosts = new GroupHosts(3, hocon: "raft.founders = majority");
         var first = Start(0, shard: 1);
         Start(1, shard: 1);
         await Write(first.Client);
