@@ -153,15 +153,20 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
 
         // The results around the position agree with the time, as far as the clocks have run steadily.
         // A step has the position of the last result before it, although entries without a result can follow that.
-        var result = applied.UpTo(id, position).Position;
+        var result = applied.UpTo(id, position);
         var (first, last) = (
-            _steps.Select(step => step.Position).Where(one => one <= result).DefaultIfEmpty(-InFlight).Max(),
-            _steps.Select(step => step.Position).Where(one => one >= result).DefaultIfEmpty(long.MaxValue).Min());
+            _steps.Select(step => step.Position).Where(one => one <= result.Position).DefaultIfEmpty(-InFlight).Max(),
+            _steps.Where(FollowsResult).Select(step => step.Position).DefaultIfEmpty(long.MaxValue).Min());
         if (results.Find(one => one.UtcMs > 0 && one.UtcMs <= utcMs != one.Position <= position
             && !_hasWrongTime && one.Position > first + InFlight && one.Position < last
             && shard.Sections.Any(section => section.After < shard.IndexOf(one.Position)
                 && shard.IndexOf(one.Position) <= section.Last)) is { } wrong)
             throw new CheckFailed($"{text} gives {position}, but {wrong.Position} is from {wrong.UtcMs}");
+
+        // A result that was in flight has its time from before the step.
+        bool FollowsResult((long BeforeMs, long AfterMs, long Position) step) => step.Position >= result.Position
+            || (step.Position + InFlight >= result.Position
+                && Math.Abs(result.UtcMs - step.BeforeMs) < Math.Abs(result.UtcMs - step.AfterMs));
     }
 
     /// <summary>The plain model: the rows are as if the commands that are taken back had never run.</summary>
