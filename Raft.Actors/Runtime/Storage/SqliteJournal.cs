@@ -29,6 +29,7 @@ internal sealed class SqliteJournal : ActorBase
     private static readonly TimeSpan ReplayStep = TimeSpan.FromMilliseconds(5);
 
     private readonly Config _config;
+    private readonly Func<string, string?> _formatOf;
     private readonly HostLoad _load = HostLoad.Of(Context.System);
     private readonly TransactionPace _pace = new(static () => MachineClock.Instance.Now);
     private readonly List<WriteMessages> _waiting = [];
@@ -40,7 +41,13 @@ internal sealed class SqliteJournal : ActorBase
 
     /// <summary>Creates the journal. The first request opens the file.</summary>
     /// <param name="config">The settings of the plug-in, with <c>connection-string</c>.</param>
-    public SqliteJournal(Config config) => _config = config;
+    public SqliteJournal(Config config)
+        : this(config, Disks.FormatBeside)
+    {
+    }
+
+    /// <summary>Creates the journal with another way to find the name of a file's file system.</summary>
+    public SqliteJournal(Config config, Func<string, string?> formatOf) => (_config, _formatOf) = (config, formatOf);
 
     // The first request opens the file, so that its sender gets the error if this fails.
     private EventTable Events => _events ??= Open();
@@ -108,7 +115,7 @@ internal sealed class SqliteJournal : ActorBase
         {
             if (SqliteFile.FullPathOf(_config, Section) is { } fullPath)
                 JournalGuard.BeforeOpening(fullPath, Context.System.Settings.Config);
-            if (IsRemote(file))
+            if (Disks.IsNetwork(_formatOf(file)))
                 throw new Akka.Configuration.ConfigurationException(
                     $"{file} is on a network file system, where SQLite's log can lose data. Move the whole data "
                     + "folder to a local disk or a block device");
@@ -120,18 +127,6 @@ internal sealed class SqliteJournal : ActorBase
         if (SqliteFile.FullPathOf(_config, Section) is { } path)
             (_opened, _openedLog) = (new(path), new(events.File + "-wal"));
         return events;
-    }
-
-    private static bool IsRemote(string file)
-    {
-        try
-        {
-            return new DriveInfo(Path.GetDirectoryName(Path.GetFullPath(file))!).DriveType == DriveType.Network;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return false;
-        }
     }
 
     private static IImmutableList<IPersistentRepresentation> EventsOf(IPersistentEnvelope envelope) =>

@@ -190,6 +190,31 @@ public sealed class SqliteJournalSpecs : StoragePluginSpecs
         writer.ExpectFailed(reason);
     }
 
+    [Theory]
+    [InlineData("nfs4", true)]
+    [InlineData("cifs", true)]
+    [InlineData("fuse.sshfs", true)]
+    [InlineData("ecryptfs", false)]
+    [InlineData("fuseblk", false)]
+    [InlineData("9p", false)]
+    [InlineData(null, false)]
+    public void Only_a_file_system_on_another_computer_is_refused(string? format, bool isRefused)
+    {
+        var section = Akka.Configuration.ConfigurationFactory.ParseString(
+            $"connection-string = \"Data Source={Place.WithSlashes()}\"");
+        var journal = Sys.ActorOf(Props.Create<SqliteJournal>(section, (Func<string, string?>)(_ => format)));
+        var writer = Writer("a");
+
+        writer.Write(journal, 1, "one");
+
+        if (isRefused)
+            writer.ExpectFailed("is on a network file system");
+        else
+            writer.ExpectStored(1);
+        Assert.Equal(!isRefused, File.Exists(Place));
+        Assert.NotNull(Disks.FormatBeside(Place));
+    }
+
     [Fact]
     public void A_commit_waits_for_the_disk()
     {
