@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Hosting;
 
@@ -24,7 +25,7 @@ internal static class JournalNode
         var (name, all) = (new NodeName(options.DataFolder, group), options.ToConfig().WithFallback(Defaults));
         options.Node = name.Choose(options.Node) ?? (MembersIn(options, all).Count == 0 ? NodeName.First : "");
         if (IsAloneIn(options, all))
-            BeginWithTheFounder(options, all, mayBeAlone: true);
+            BeginWithTheFounder(options, all, host: null);
         return name;
     }
 
@@ -34,10 +35,10 @@ internal static class JournalNode
     /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="all">Its whole configuration.</param>
-    /// <param name="mayBeAlone">Whether one disk is enough for the first events, as on a developer's computer.</param>
-    public static void BeginWithTheFounder(RaftGroupOptions options, Config all, bool mayBeAlone)
+    /// <param name="host">That of a running node. One disk is enough for the first events only on loopback.</param>
+    public static void BeginWithTheFounder(RaftGroupOptions options, Config all, string? host)
     {
-        if (mayBeAlone && HasDefault(options, all, "autopilot.bootstrap-expect"))
+        if ((host is null || HostNames.IsLoopback(host)) && HasDefault(options, all, "autopilot.bootstrap-expect"))
             Set(options, "autopilot.bootstrap-expect", "1");
         Set(options, "autopilot.enabled", "on");
     }

@@ -99,7 +99,7 @@ internal sealed class JournalMember
         if (Raft.IsAuto(AutopilotSettings.WaitForSeeds))
             Set(_options, AutopilotSettings.WaitForSeeds, "on");
         if (IsAlone && IsInCluster)
-            BeginWithTheFounder(_options, All, mayBeAlone: HostNames.IsLoopback(Self.Host!));
+            BeginWithTheFounder(_options, All, Self.Host!);
         else if (IsAlone)
             _options.Members[named] = Self.HasGlobalScope ? $"{Self.Host}:{Self.Port}" : NewMembers.NoAddress;
         var supported = HasDefault(_options, All, "max-state-size") ? SupportedBytes : long.MaxValue;

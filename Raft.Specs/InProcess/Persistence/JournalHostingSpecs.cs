@@ -120,6 +120,20 @@ public sealed class JournalHostingSpecs : IAsyncLifetime
         Assert.Equal("1:old /1", (await empty.Replay("a")).Text);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", "", 1)]
+    [InlineData("shop-0.shop", "", 3)]
+    [InlineData("shop-0.shop", "raft.autopilot.bootstrap-expect = 1", 1)]
+    public void A_new_journal_on_servers_waits_for_three_members(string host, string hocon, int members)
+    {
+        var options = new RaftGroupOptions { Section = ("raft", hocon) };
+
+        JournalNode.BeginWithTheFounder(options, options.ToConfig().WithFallback(RaftSettings.DefaultConfig()), host);
+
+        var all = options.ToConfig().WithFallback(RaftSettings.DefaultConfig());
+        Assert.Equal(members, all.GetInt("raft.autopilot.bootstrap-expect"));
+    }
+
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_wait_for_seed_nodes_can_be_turned_off()
