@@ -171,6 +171,19 @@ public sealed class TableIndexSpecs : TableBench
     }
 
     [Fact]
+    public void A_page_token_does_not_fit_another_table_with_the_same_types()
+    {
+        RaftTable<int, User> others = null!;
+        var items = Deploy<User>((release, _) => others = release.Has<int, User>("others"));
+        Load(items, 3, _ => new("a"));
+        Load(others, 3, _ => new("a"));
+        var token = Read(() => items.Seek().Page(1).Next);
+
+        Assert.Equal([2, 3], Keys(() => items.Seek().Page(5, token).Items));
+        Assert.Throws<InvalidPageTokenException>(() => Read(() => others.Seek().Page(5, token)));
+    }
+
+    [Fact]
     public void A_page_token_fits_only_its_own_list()
     {
         var items = Deploy<Unique>();
