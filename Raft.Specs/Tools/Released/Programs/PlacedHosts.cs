@@ -35,14 +35,15 @@ internal sealed class PlacedHosts<TMachine>(string data, int[] ports) : IAsyncDi
         await Settled();
     }
 
-    /// <summary>Starts the next hosts, which are named n0, n1 and so on.</summary>
-    public async Task GrowTo(int hosts)
+    /// <summary>
+    /// Starts the next hosts, which are named n0, n1 and so on. They start together, because one with data would wait
+    /// for those that are silent.
+    /// </summary>
+    public Task GrowTo(int hosts)
     {
-        while (_apps.Count < hosts)
-        {
-            _apps.Add(Build(_apps.Count));
-            await _apps[^1].StartAsync();
-        }
+        var next = Enumerable.Range(_apps.Count, hosts - _apps.Count).Select(Build).ToList();
+        _apps.AddRange(next);
+        return Task.WhenAll(next.Select(app => app.StartAsync()));
     }
 
     /// <summary>Waits until placement has nothing to do, and each host has its share of the replicas.</summary>
