@@ -15,6 +15,9 @@ internal readonly record struct QuietPeriod(long First, ClockReading? Start)
 
     public bool IsRestorable { get; init; }
 
+    /// <summary>False if its two results are adjacent, because a cluster starts again with another entry.</summary>
+    public bool MayHaveStopped => Last > First || Start is null || End is null;
+
     private long? StartsAt => Start is { } start ? Timeline.InstantOf(start.UtcMs, isAfter: true) : null;
 
     private long? EndsAt => End is { } end ? Timeline.InstantOf(end.UtcMs, isAfter: false) : null;

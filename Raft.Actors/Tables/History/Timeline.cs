@@ -19,8 +19,9 @@ internal readonly record struct TimeClaim(long From, long To, long Index, bool I
 /// The files have readings of the clock: the time of each result, and a proof in each log file, which is how a quiet
 /// period shows. The state between two results holds for the times between their readings. A clock can jump, so only
 /// the times between close readings have certainly occurred. A longer silence counts too if the cluster's own clock
-/// agrees with its length, or, if no later reading is lower than its end, as far as all earlier ones are lower. A time
-/// that two states claim has occurred twice, and is refused like one that none claims.
+/// agrees with its length. Or the cluster may have been stopped: then it counts if no later reading is lower than its
+/// end, as far as all earlier ones are lower. A time that two states claim has occurred twice, and is refused like one
+/// that none claims. So is a time that the clock may have jumped over, if it has gone back below it later.
 /// </para>
 /// </summary>
 internal sealed class Timeline
@@ -31,9 +32,12 @@ internal sealed class Timeline
     /// <summary>Two readings are close if no more than this many log files would have been due between them.</summary>
     private const int CloseIntervals = 3;
 
+    /// <summary>Without a jump, the time of day gains at most this on the cluster's clock between results.</summary>
+    private const long JitterMs = 500;
+
     private readonly ShardHistory _history;
     private readonly List<LogSection> _proofs;
-    private readonly long _closeMs;
+    private readonly long _intervalMs, _closeMs;
 
     public Timeline(ShardHistory history)
     {
@@ -41,7 +45,8 @@ internal sealed class Timeline
         _proofs = [.. history.Sections.Where(one => one.ProvenMs > 0).OrderBy(one => one.Last)];
         var times = _proofs.Select(one => one.ProvenMs).Distinct().Order().ToList();
         var intervals = times.Zip(times.Skip(1), (one, next) => next - one).Order().ToList();
-        _closeMs = Math.Max(SkewMs, CloseIntervals * intervals.ElementAtOrDefault((intervals.Count - 1) / 2));
+        _intervalMs = intervals.ElementAtOrDefault((intervals.Count - 1) / 2);
+        _closeMs = Math.Max(SkewMs, CloseIntervals * _intervalMs);
     }
 
     /// <summary>The ranges of milliseconds that can be restored, in their order. This reads the whole log.</summary>
@@ -101,32 +106,61 @@ internal sealed class Timeline
     /// </summary>
     private HashSet<LogSection> SectionsNear(long utcMs)
     {
-        var all = _history.Sections;
-        var timed = all.Index().Where(one => one.Item.EarliestMs > 0).Select(one => one.Index).ToList();
+        var all = Stretches();
+        var timed = Enumerable.Range(0, all.Count).Where(at => all[at].Exists(one => one.EarliestMs > 0)).ToList();
         var far =
             from at in Enumerable.Range(0, timed.Count)
             let first = at > 0 ? timed[at - 1] : 0
             let last = at + 1 < timed.Count ? timed[at + 1] : all.Count - 1
-            let times = Enumerable.Range(first, last - first + 1).SelectMany(one => all[one].Times)
+            let times = all[first..(last + 1)].SelectMany(some => some).SelectMany(one => one.Times)
                 .Where(time => time > 0).ToList()
             where times.Max() < utcMs - SkewMs || times.Min() > utcMs + SkewMs
-            select all[timed[at]];
-        return [.. all.Except(far)];
+            from section in all[timed[at]]
+            where section.EarliestMs > 0
+            select section;
+        return [.. _history.Sections.Except(far)];
+    }
+
+    /// <summary>The sections in the order of the log. Those that overlap have no order, and so stay together.</summary>
+    private List<List<LogSection>> Stretches()
+    {
+        var (all, reached) = (new List<List<LogSection>>(), -1L);
+        foreach (var section in _history.Sections)
+        {
+            if (section.After >= reached)
+                all.Add([]);
+            all[^1].Add(section);
+            reached = Math.Max(reached, section.Last);
+        }
+
+        return all;
     }
 
     private IEnumerable<TimeClaim> Claims(HashSet<LogSection> wanted)
     {
-        var (silences, highest, proof) = (new Stack<TimeClaim>(), long.MinValue, 0);
+        var (silences, jumps) = (new Stack<TimeClaim>(), new Stack<TimeClaim>());
+        var (highest, proof) = (long.MinValue, 0);
         foreach (var quiet in Periods(wanted))
         {
             List<LogSection> proofs = [];
             for (; proof < _proofs.Count && _proofs[proof].Last <= quiet.Last; proof++)
-                proofs.AddRange(quiet.IsProvenBy(_proofs[proof]) ? [_proofs[proof]] : []);
+            {
+                if (quiet.IsProvenBy(_proofs[proof]))
+                    proofs.Add(_proofs[proof]);
+                else            // it proves no state, but is a reading too
+                    DropFrom(silences, InstantOf(_proofs[proof].ProvenMs + _closeMs, isAfter: true));
+            }
+
             if (quiet.InstantsWith(proofs) is not [var lowest, ..] instants)
                 continue;
 
             // The clock has gone back below this reading, so an earlier silence may have been a jump ahead.
             DropFrom(silences, lowest);
+
+            // The times of a small jump may have come since, without a reading. A second claim refuses them.
+            while (jumps.TryPeek(out var jump) && jump.To >= lowest)
+                yield return jumps.Pop();
+
             var (from, to) = quiet.BoundsWith(proofs);
             var claim = new TimeClaim(0, 0, quiet.Last, quiet.IsRestorable);
             var isSteady = quiet.IsSteady(_closeMs);
@@ -141,8 +175,12 @@ internal sealed class Timeline
                 if (quiet.StepsBackOver(between) && proofs.Count == 0)
                     continue;
                 if (between.To - between.From < 2 * _closeMs || (isSteady && isInside))
+                {
                     yield return between;
-                else if (isInside && between.To > highest)
+                    if (!(isInside && quiet.IsSteady(JitterMs)) && !(proofs.Count > 0 && IsOneInterval(between)))
+                        jumps.Push(between);
+                }
+                else if (isInside && quiet.MayHaveStopped && between.To > highest)
                     silences.Push(between with { From = Math.Max(between.From, highest + 1) });
             }
 
@@ -152,6 +190,8 @@ internal sealed class Timeline
         foreach (var silence in silences)
             yield return silence;
     }
+
+    private bool IsOneInterval(TimeClaim instants) => (instants.To - instants.From) / 2 <= _intervalMs + JitterMs;
 
     /// <summary>Not even its beginning stays, because nothing tells when the clock came back.</summary>
     private static void DropFrom(Stack<TimeClaim> silences, long instant)
@@ -201,9 +241,9 @@ internal sealed class Timeline
             return
             [
                 .. from entry in _history.Entries(section)
-                   let time = LogFile.TimeOf(entry)
-                   where time is not null
-                   select (entry.Index, time > 0 ? new ClockReading(time.Value, entry.ClockMs) : default(ClockReading?)),
+                   let ms = LogFile.TimeOf(entry)
+                   where ms is not null
+                   select (entry.Index, ms > 0 ? new ClockReading(ms.Value, entry.ClockMs) : default(ClockReading?)),
             ];
         }
         catch (Exception broken) when (broken is InvalidDataException or FileNotFoundException)

@@ -43,9 +43,10 @@ public abstract class HistoryBench : TableBench
         return Folder.Add(seconds * 1000, StoredBackup.Extension, MemoryFolder.BytesOf(backup));
     }
 
-    /// <summary>Copies the entries since the last file.</summary>
-    private protected string Copy(long seconds, ulong? hash = null)
+    /// <summary>Copies the entries since the last file, or those after an index.</summary>
+    private protected string Copy(long seconds, ulong? hash = null, long? after = null)
     {
+        _copied = after ?? _copied;
         using var file = new MemoryStream();
         file.Write(LogFile.FirstLine);
         var history = StoredBackup.CursorOf(Record).History;

@@ -148,7 +148,7 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
         var passes = 1 + crossings.Sum(step => step.BeforeMs > step.AfterMs ? 1 : -1);
         if (crossings.Count > 0 && passes == 1)
             seen?.Add("a time that a wrong clock has jumped over and back");
-        if (passes == 1 && !_hasWrongTime && position < acknowledged)
+        if (passes == 1 && !_hasWrongTime && position < acknowledged && !crossings.Exists(LooksLikeAPause))
             throw new CheckFailed($"{text} gives {position}, and lacks {acknowledged}");
 
         // The results around the position agree with the time, as far as the clocks have run steadily.
@@ -159,9 +159,19 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
             _steps.Where(FollowsResult).Select(step => step.Position).DefaultIfEmpty(long.MaxValue).Min());
         if (results.Find(one => one.UtcMs > 0 && one.UtcMs <= utcMs != one.Position <= position
             && !_hasWrongTime && one.Position > first + InFlight && one.Position < last
-            && shard.Sections.Any(section => section.After < shard.IndexOf(one.Position)
-                && shard.IndexOf(one.Position) <= section.Last)) is { } wrong)
+            && IsStored(one)) is { } wrong)
             throw new CheckFailed($"{text} gives {position}, but {wrong.Position} is from {wrong.UtcMs}");
+
+        // A jump ahead looks like a pause of the cluster or of the writer, unless a later reading is below its end.
+        bool LooksLikeAPause((long BeforeMs, long AfterMs, long Position) jump) => jump.BeforeMs < jump.AfterMs
+            && Math.Abs(applied.UpTo(id, position).Position - jump.Position) <= InFlight
+            && !results.Exists(one => one.Position > position && one.UtcMs > 0 && one.UtcMs < jump.AfterMs
+                && IsStored(one))
+            && !shard.Sections.Any(
+                one => one.After > index && one.ProvenMs > 0 && one.ProvenMs + Timeline.SkewMs < jump.AfterMs);
+
+        bool IsStored(AppliedResult one) => shard.IndexOf(one.Position) is var at
+            && shard.Sections.Any(section => section.After < at && at <= section.Last);
 
         // A result that was in flight has its time from before the step.
         bool FollowsResult((long BeforeMs, long AfterMs, long Position) step) => step.Position >= result.Position

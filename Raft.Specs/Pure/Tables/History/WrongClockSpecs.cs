@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Tables.History;
 
@@ -73,6 +74,36 @@ public sealed class WrongClockSpecs : HistoryBench
         Assert.False(IsRestorable(Begin + Day - 10));
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(25)]
+    public void Nor_does_a_small_jump_ahead_that_the_clock_has_taken_back(long jump)
+    {
+        Write(Begin + 101);
+        Write(Begin + 101 + jump);
+        Write(Begin + 103);
+        Copy(Begin + 103);
+
+        Assert.All([Begin + 102, Begin + 104], time => Assert.False(IsRestorable(time)));
+        Assert.True(IsRestorable(Begin + 95));
+    }
+
+    [Fact]
+    public void A_file_that_overlaps_others_does_not_move_a_time_to_a_later_state()
+    {
+        var before = Index;
+        Write(Begin + 101);
+        Copy(Begin + 102);
+        var quiet = Write(Begin + 103);
+        Copy(Begin + 104);
+        Copy(Begin - Day);
+        Write(Begin + 105);
+        Write(Begin + 106);
+        Copy(Begin + 107, after: before - 1);
+
+        Assert.Equal(quiet, IndexAt(Begin - Day));
+    }
+
     [Fact]
     public void A_time_that_has_come_twice_needs_a_position()
     {
@@ -101,13 +132,37 @@ public sealed class WrongClockSpecs : HistoryBench
     [Fact]
     public void The_time_in_which_the_cluster_was_stopped_has_the_state_from_before()
     {
-        var last = Write(Begin + 101);
+        Write(Begin + 101);
         Copy(Begin + 110);
+        var last = Restart();
         Write(Begin + Day);
         Idle(Begin + Day + 10, Begin + Day + 20);
 
         Assert.Equal(last, IndexAt(Begin + 5000));
         Assert.Single(Stored.Times);
+    }
+
+    [Fact]
+    public void Without_a_new_leader_it_was_not_stopped_and_its_clock_has_jumped()
+    {
+        Write(Begin + 101);
+        Copy(Begin + 110);
+        Write(Begin + Day);
+        Idle(Begin + Day + 10, Begin + Day + 20);
+
+        Assert.False(IsRestorable(Begin + 5000));
+    }
+
+    [Fact]
+    public void A_proof_between_commands_without_a_time_shows_that_the_clock_has_come_back()
+    {
+        Write(Begin + 101);
+        Restart();
+        Copy(Begin + Day);
+        DoAt(null, () => _items.Set(0, 1));
+        Copy(Begin + 150);
+
+        Assert.False(IsRestorable(Begin + 140));
     }
 
     /// <summary>Also checks that the list of times, a restore and the beginning of a range agree.</summary>
@@ -124,6 +179,14 @@ public sealed class WrongClockSpecs : HistoryBench
     {
         DoAt(seconds, () => _items.Set((int)Index, 1));
         return Index;
+    }
+
+    /// <summary>Appends the first entry of a new leader.</summary>
+    private long Restart()
+    {
+        var (index, term, clockMs) = NextContext();
+        Log.Add(new() { Index = index, Term = term, Kind = EntryKind.NoOp, ClockMs = clockMs });
+        return index;
     }
 
     private void Idle(long from, long to)

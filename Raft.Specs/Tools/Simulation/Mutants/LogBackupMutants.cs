@@ -42,6 +42,8 @@ internal static class LogBackupMutants
             "DropFrom(silences, lowest);", "") { Spec = nameof(WrongClockSpecs) },
         new("log backup: the return of a clock that was behind counts as a silence", nameof(Timeline),
             "highest = Math.Max(highest, instants[^1]);", "") { Spec = nameof(WrongClockSpecs) },
+        new("log backup: a small jump that the clock has taken back proves its times", nameof(Timeline),
+            "jump.To >= lowest", "jump.To < 0") { Spec = nameof(WrongClockSpecs) },
         new("log backup: a missing file is passed over", nameof(ShardHistory),
             "if (end >= last)", "if (end >= 0)") { Spec = Rolled },
         new("log backup: a time that has come twice is the first", nameof(Timeline),
