@@ -5,9 +5,9 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Data of versions 0.7.0 and 0.8.0 can have a fill, which computed a property in place. No release has its function,
-/// so a leader stops it for ever, and its job remains as a reminder. Nothing shows whether a later migration has
-/// computed the values, so the job goes only with a drop of its property, or at an operator's request. Until then, no
-/// step may copy the missing values elsewhere, or erase what they are computed from.
+/// so a leader stops it for ever, and its job remains as a reminder. Nothing shows whether a later migration
+/// computes the values, so the job goes only with a drop of its property, or at an operator's request. Until then, no
+/// other step runs: it could copy the missing values elsewhere, or erase what they are computed from.
 /// </summary>
 /// <remarks>
 /// A leader of 0.8.0 sees a fill that is stuck for ever, so it runs neither that nor a migration behind it. It must not
@@ -21,8 +21,8 @@ internal static class UnfinishedFills
     /// <summary>This comes first in each entry, so that no other job and no handler meets a fill.</summary>
     public static void End(TableTransaction tables)
     {
-        var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill || job.Problems is [Ended]).Count();
-        if (first == tables.Jobs.Length)
+        var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill).Count();
+        if (tables.Jobs.Skip(first).All(job => job.Kind is not (JobKind.Fill or JobKind.Copy) || IsHeld(job)))
             return;
         tables.SetJobs(tables.Jobs.Select((job, at) => job.Kind switch
         {
@@ -31,18 +31,21 @@ internal static class UnfinishedFills
             _ => job,
         }));
         TableChore.NoteCompleteVersion(tables);
+
+        static bool IsHeld(TableJob job) => job.AwaitsFill || job.Problems is [Ended];
     }
 
-    /// <summary>Only a migration of its own table, or a drop of its property, can be a fill's remedy.</summary>
+    /// <summary>Only a drop of its property needs none of a fill's values.</summary>
     /// <exception cref="CommandFailedException">Another step would be activated.</exception>
     public static void Check(TableTransaction tables, ImmutableArray<TableStep> steps)
     {
         var open = tables.Jobs.Where(job => job.Kind == JobKind.Fill).Select(job => job.Subject).ToList();
-        if (open is [var first, ..]
-            && steps.FirstOrDefault(step => !open.Exists(path => TableCatalog.IsWithin(path, step.Path))) is { } other)
+        var other = steps.FirstOrDefault(
+            step => step.Kind != StepKind.Drop || !open.Exists(path => TableCatalog.IsWithin(path, step.Path)));
+        if (open is [var first, ..] && other is not null)
             throw new CommandFailedException(
-                $"the step for {other.Path} must wait, because the fill of {first} has not reached all rows. Give them "
-                + $"their values in an earlier version, or keep them as they are. Then run {Accepting} {first}");
+                $"the step for {other.Path} must wait, because the fill of {first} has not reached all rows. If the "
+                + $"next migration computes their values, or they can stay as they are, run {Accepting} {first}");
     }
 
     /// <summary>Removes the reminders within some paths. After the last one, the migrations behind them run.</summary>
@@ -77,8 +80,8 @@ internal static class UnfinishedFills
         : new(ProblemCode.FillFailing, null,
             $"The {job} has ended early, so some rows may have the default or an old value.")
         {
-            Advice = "No row is lost. Compute the property with a migration of its table, or keep the rows as they "
-                + $"are. Then run {Accepting} {job.Subject}.",
+            Advice = "No row is lost. Let your next migration compute the property, or keep the rows as they are. "
+                + $"No migration is activated until you run {Accepting} {job.Subject}.",
         };
 
     /// <summary>It has no table's id, because it must outlive the switch of a migration.</summary>

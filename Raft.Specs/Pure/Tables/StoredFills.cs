@@ -15,13 +15,20 @@ internal static class StoredFills
     public static void Precede(TableEngine engine, CommandContext context, string path) =>
         Add(engine, context, engine.Binding.Catalog.Version, [path], isFirst: true, engine.Binding.Catalog);
 
+    /// <summary>Activates a version with a migration of one table, behind the jobs that run.</summary>
+    public static void QueueCopy(TableEngine engine, CommandContext context, int version, string table) => Add(
+        engine, context, version, [table], isFirst: false,
+        engine.Binding.Catalog.Activate(version, [.. engine.Schema.Steps.Where(step => step.Version == version)]),
+        JobKind.Copy);
+
     private static void Add(
-        TableEngine engine, CommandContext context, int version, string[] paths, bool isFirst, TableCatalog catalog)
+        TableEngine engine, CommandContext context, int version, string[] paths, bool isFirst, TableCatalog catalog,
+        JobKind kind = JobKind.Fill)
     {
         var (rows, key) = (engine.Disk.Rows, MetaRows.Key(MetaKind.Jobs));
         var running = TableJob.ReadAll(new RowTransaction(rows.View).Find(key)?.Value ?? default);
         var fills = paths.Select(
-            path => new TableJob(JobKind.Fill, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
+            path => new TableJob(kind, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
         var result = new TableResult(
             new(EntryCause.Tick), rows.Head.Position, ResultOutcome.Committed, default,
             [

@@ -43,16 +43,16 @@ public sealed class UnfinishedFillSpecs : TableBench
     }
 
     [Fact]
-    public void A_migration_of_its_table_can_compute_it_but_only_an_operator_knows_whether_it_has()
+    public void A_migration_of_its_table_computes_it_once_an_operator_has_accepted_it()
     {
         ActivateFills(2, "items.Note");
         var items = DeployAfter(2, (release, table) => Compute(release, table, version: 3));
-        Assert.Empty(Try(version: 3).Failures);
+        Assert.Contains("--accept-fill items.Note", Fails(() => Activate(3)));
 
+        Request(TableRequestKind.AcceptFill, "items.Note");
+        Assert.Empty(Try(version: 3).Failures);
         Activate(3);
         FinishChores();
-        Assert.Contains("fill of items.Note", Assert.Single(Engine.Symptoms).Sentence);
-        Request(TableRequestKind.AcceptFill, "items.Note");
 
         Assert.Empty(Engine.Symptoms);
         Assert.Equal("filled filled 3 4 5", NotesOf(items));
@@ -74,6 +74,22 @@ public sealed class UnfinishedFillSpecs : TableBench
         FinishChores();
 
         Assert.Equal((2, 0), (Engine.Binding.Catalog.CompleteVersion, Engine.Symptoms.Count()));
+    }
+
+    [Fact]
+    public void So_does_one_that_a_leader_of_0_8_0_has_activated_after_its_end()
+    {
+        ActivateFills(2, "others.Note");
+        var items = DeployAfter(2, (release, table) => Compute(release, table, version: 3));
+        FinishChores();
+
+        StoredFills.QueueCopy(Engine, NextContext(), 3, "items");
+        FinishChores();
+
+        Assert.Equal(2, Engine.Binding.Catalog.CompleteVersion);
+        Request(TableRequestKind.AcceptFill, "others.Note");
+        FinishChores();
+        Assert.Equal(("filled filled 3 4 5", 3), (NotesOf(items), Engine.Binding.Catalog.CompleteVersion));
     }
 
     [Fact]
