@@ -160,6 +160,9 @@ internal enum ReplicaTraits
 
     /// <summary>It runs, and has not applied its log since its start.</summary>
     NotReplayed = 1 << 12,
+
+    /// <summary>Its journal has lost entries, and it elects nobody until another voter has them or answers.</summary>
+    LacksEntries = 1 << 13,
 }
 
 /// <summary>A replica in a <see cref="HostReport"/>.</summary>

@@ -266,9 +266,9 @@ internal sealed class RecoverVerb : Verb
         var lost = string.Join(", ", offered.SelectMany(one => one.Before.Members.Keys).Distinct()
             .Where(other => plan.Lost?.Contains(other) ?? other != node.Raft.Node));
         if (lost.Length > 0)
-            error.WriteLine(Terminal.Alarm(error, plan.Lost is null
-                ? $"Never start one of these nodes again with its old data, or there are two clusters: {lost}."
-                : $"These hosts must not run with their old data where the others cannot reach them: {lost}."));
+            error.WriteLine(Terminal.Alarm(error, node.IsPlaced()
+                ? $"These hosts must not run with their old data where the others cannot reach them: {lost}."
+                : $"Never start one of these nodes again with its old data, or there are two clusters: {lost}."));
         var position = offered.Max(one => one.Next!.Value.Position);
         foreach (var warning in NumberingOptions.Warnings(plan.Numbering, position, plan.Now))
             WriteError(line, warning);

@@ -77,6 +77,10 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
         ProblemCode.StateFull => (
             "If the hosts lack memory, start another one, and placement moves replicas to it. Otherwise delete data, "
             + "or raise the limit on all hosts, and restart one at a time.", null),
+        ProblemCode.EntriesLost => (
+            "If you have copied or moved the hosts' data, stop them, and start them with the original folders. "
+            + "Otherwise check the disks, and restore the shard, or accept the loss: stop the host whose log reaches "
+            + $"furthest, run raft recover --group {Group} there, and start it again.", null),
         ProblemCode.VoteWithheld => (
             "Start those hosts, or check the network. If they are gone for good and the shard has no leader, recover "
             + $"it on the host whose log reaches furthest: stop that host, and run raft recover --group {Group}.",

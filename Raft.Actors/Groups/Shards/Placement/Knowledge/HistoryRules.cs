@@ -136,7 +136,9 @@ internal static class HistoryRules
             && (held.Value.History, held.Value.Epoch) != (own.History, own.Epoch)
             && !held.Value.Has(ReplicaTraits.Stopped) && !shard.IsOutdated(held.Value)).ToList();
         var isKnown = shard.Entry is { History: not 0 };
-        var voters = others.Select(held => held.Key).Where(host => !isKnown || shard.Members.IsVoter(host)).ToList();
+        // One that lacks entries waits for all voters of its history, and the recovered one never answers again.
+        var voters = others.Where(held => !held.Value.Has(ReplicaTraits.LacksEntries)).Select(held => held.Key)
+            .Where(host => !isKnown || shard.Members.IsVoter(host)).ToList();
         var needed = Quorum.Majority(isKnown ? shard.Members.Voters.Count : set.Settings.Replicas);
         return voters.Count >= needed || others.Exists(held => held.Value.Has(ReplicaTraits.HasLeader))
             ? [.. others.Select(held => held.Key).Order()]

@@ -82,6 +82,7 @@ internal sealed record OwnReplica(NodeStage Stage, ClusterConfiguration Members,
             | If(status is { Leader: not null, IsCutOff: false } && !IsHanging, ReplicaTraits.HasLeader)
             | If(Members.AwaitedVoters > 0, ReplicaTraits.AwaitsVoters)
             | If(status?.Serving.Has(Blockers.OtherDisk) == true, ReplicaTraits.OtherDisk)
+            | If(status?.Symptoms.Any(one => one.Code.LacksEntries()) == true, ReplicaTraits.LacksEntries)
             | If(hasChanged, ReplicaTraits.ChangedPast)
             | If(Facts?.NeedsEarlierClass == true, ReplicaTraits.EarlierClass)
             | If(IsUnjoined, ReplicaTraits.Unjoined)

@@ -23,6 +23,23 @@ public sealed class PlacementAdviceSpecs
     }
 
     [Theory]
+    [InlineData("bc", true)]
+    [InlineData("b", true)]
+    [InlineData("", false)]
+    public void A_recovered_shard_does_not_wait_for_replicas_that_have_lost_entries(string damaged, bool goesOn)
+    {
+        var set = new SetSketch("abc", "abc")
+            .Replicas('a', _ => new(0, ReplicaTraits.HasData | ReplicaTraits.Unjoined, History, 'a', 99));
+        foreach (var host in "bc")
+        {
+            var traits = ReplicaTraits.HasData | (damaged.Contains(host) ? ReplicaTraits.LacksEntries : 0);
+            set.Replicas(host, replica => replica with { Traits = traits, Lead = null });
+        }
+
+        Assert.Equal(goesOn, HistoryRules.WhyNotYet(set.View, set.View.Shards[0], Id('a')) is null);
+    }
+
+    [Theory]
     [InlineData("abcd", ShardBytes, false)]
     [InlineData("abcd", ShardBytes - 1, true)]
     [InlineData("abc", 0, false)]
