@@ -57,7 +57,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         _restorer = new MachineRestorer(this, this, effects, images);
         (_requests, _serving) = (new Requests(this, _observer), new ServingCheck(this));
         _snapshots = new SnapshotManager(this, this, effects, images, _restorer, _observer, archive);
-        (Memory, DiskRoom) = (new NodeMemory(this, () => _snapshots.StateBytes), new DiskRoom(this, images));
+        (Memory, DiskRoom) = (new(this, () => _snapshots.StateBytes), new(this, images, () => _snapshots.StateBytes));
         Replay = new ReplayGuard(this, this, effects, _snapshots.Kept);
         _mark = new JournalLossDetector(this, this, effects, images);
         _repair = new StateRepair(this, this, images, _snapshots, _restorer);

@@ -9,23 +9,29 @@ namespace Raft.Actors.Driver;
 /// together, and then even reads would end. So the leader refuses commands that add data once the voters that still
 /// have room are no majority.
 /// </summary>
-internal sealed class DiskRoom(INodeState node, IImageStore images)
+/// <param name="node">The node.</param>
+/// <param name="images">Its files.</param>
+/// <param name="ownBytes">The size of its state, or of its latest snapshot if the state machine reports none.</param>
+internal sealed class DiskRoom(INodeState node, IImageStore images, Func<long> ownBytes)
 {
     private const string Full = "the disks are almost full: ";
 
     /// <summary>This node's part of its disk.</summary>
     public SharedDisk.Account Account { get; } = (images.Disk ?? new()).Join();
 
+    /// <summary>The size of this node's state.</summary>
+    public long OwnBytes => ownBytes();
+
     /// <summary>The states of all nodes on this disk.</summary>
-    public long StateBytes => node.Applier.StateBytes + Account.Others.State;
+    public long StateBytes => OwnBytes + Account.Others.State;
 
     /// <summary>
-    /// What this node tells its leader. A state machine that reports no size is never short of room. The free pages in
-    /// its own file count as room, so deleting data ends the shortage.
+    /// What this node tells its leader. The free pages in its own file count as room, so deleting data ends the
+    /// shortage.
     /// </summary>
     public Shortage Shortage =>
         images.FreeBytes is < DiskPlan.MostForGrowth and var free && node.HasState
-        && node.Applier.StateBytes > 0 && free + node.Abilities.UnusedBytes() < DiskPlan.FreeForGrowth(StateBytes)
+        && OwnBytes > 0 && free + node.Abilities.UnusedBytes() < DiskPlan.FreeForGrowth(StateBytes)
             ? Shortage.DiskFull
             : 0;
 

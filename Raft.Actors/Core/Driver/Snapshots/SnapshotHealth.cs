@@ -64,7 +64,7 @@ internal sealed class SnapshotHealth(
     public void Measure()
     {
         if (node.HasState)
-            Disk.Own = new(node.Applier.StateBytes, ChangedBytes, WholeImageBytes, Disk.Own.Copies);
+            Disk.Own = new(node.DiskRoom.OwnBytes, ChangedBytes, WholeImageBytes, Disk.Own.Copies);
     }
 
     /// <param name="isIdle">Whether no snapshot is in progress. One that is has taken some of its room already.</param>

@@ -253,10 +253,10 @@ internal sealed class StateFile : IDisposable
         }
     }
 
-    /// <summary>Whether the file has more unused pages than used ones. New data soon needs fewer of them.</summary>
     private void MeasureUnused() =>
         Volatile.Write(ref _unusedBytes, Writer.Number("PRAGMA freelist_count") * Writer.Number("PRAGMA page_size"));
 
+    /// <summary>Whether the file has more unused pages than used ones. New data soon needs fewer of them.</summary>
     private bool IsMostlyUnused() => Writer.Number("PRAGMA freelist_count") is > LeastUnusedPages and var unused
         && unused > Writer.Number("PRAGMA page_count") / 2;
 }
