@@ -154,9 +154,8 @@ internal static class SqliteFile
         {
             // Opening reads nothing yet. It resolves links, and SQLite keeps the log beside their target.
             connection.Open();
-            // SQLite gives the files that it creates beside the database the mode of that.
-            foreach (var ending in connection.DataSource.Length > 0 ? Companions.Prepend("") : [])
-                _ = OwnFile.Restrict(connection.DataSource + ending);
+            if (connection.DataSource.Length > 0)
+                Restrict(connection.DataSource);
             WriteAheadLog.Check(connection.DataSource);
             RollbackJournal.Check(connection.DataSource);
             ClosingNote.CheckAndDelete(connection.DataSource);
@@ -344,5 +343,17 @@ internal static class SqliteFile
         {
             throw new ConfigurationException($"{section}.connection-string: {wrong.Message}", wrong);
         }
+    }
+
+    /// <summary>
+    /// Makes a file private, with all that is named after it, and the replicas that were set aside. Their folder may
+    /// have other files of the application. SQLite gives the files that it creates the mode of the database.
+    /// </summary>
+    private static void Restrict(string file)
+    {
+        var (folder, options) = (Path.GetDirectoryName(file)!, new EnumerationOptions { IgnoreInaccessible = true });
+        foreach (var own in Directory.GetFileSystemEntries(folder, $"{Path.GetFileName(file)}-*", options)
+            .Append(file).Append(Path.Combine(folder, NearbyFolders.SetAside)))
+            _ = OwnFile.Restrict(own);
     }
 }

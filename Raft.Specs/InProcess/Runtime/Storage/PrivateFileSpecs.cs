@@ -29,5 +29,21 @@ public sealed class PrivateFileSpecs : JournalPlaceSpecs
                 .Select(name => File.GetUnixFileMode(PathOf(name))));
     }
 
+    [UnixFact]
+    public async Task A_start_restricts_the_folders_with_the_state_after_a_copy_has_opened_them()
+    {
+        await Fill("bank", "journal.db");
+        string[] own = ["snapshots.db-state", "snapshots.db-images", "set-aside"];
+        foreach (var name in own.Append("wwwroot"))
+            File.SetUnixFileMode(
+                Directory.CreateDirectory(PathOf(name)).FullName,
+                Owner | UnixFileMode.UserExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute);
+
+        await using var host = Host("journal.db");
+        Assert.Equal(2, await GroupHosts.Read(Start(host, "bank").Client));
+
+        Assert.Equal(["wwwroot"], own.Append("wwwroot").Where(name => IsPublic(PathOf(name))));
+    }
+
     private static bool IsPublic(string file) => File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead);
 }
