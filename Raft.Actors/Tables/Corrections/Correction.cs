@@ -24,6 +24,7 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     public const int MaxBytes = 4 << 20;
 
     private const int MaxQuoted = 100, MaxDepth = 320;
+    private const string TakesBack = "takes back ";
 
     /// <summary>The number of its shard, from 1. It is null or 1 for a group that is no shard.</summary>
     public int? Shard { get; init; }
@@ -48,6 +49,16 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     /// rows; or empty. Otherwise a repeated request would succeed and store nothing. See <see cref="Receipts.UndoOf"/>.
     /// </summary>
     public ReadOnlyMemory<byte> Receipt { get; init; }
+
+    /// <summary>
+    /// Whether <c>raft undo</c> has written it, so that its rows have been stored before. They may have values that are
+    /// refused in a new row. The note says so, because the files and the leaders of all versions have that field.
+    /// </summary>
+    public bool IsUndo => Note?.StartsWith(TakesBack, StringComparison.Ordinal) == true
+        && Note.Contains(UndoStep.AtPosition, StringComparison.Ordinal);
+
+    /// <summary>The note of the line that takes a command back.</summary>
+    public static string NoteOf(UndoStep step) => $"{TakesBack}{step}";
 
     /// <summary>The history of a backup, as lines and a node's status name it; null if it has stored none.</summary>
     public static string? HistoryOf(LedgerSnapshot backup) => BackupOrigin.Of(backup).History;

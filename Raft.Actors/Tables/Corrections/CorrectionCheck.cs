@@ -38,7 +38,7 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         CheckHistory(line);
         foreach (var table in line.Rows.Select(row => row.Table).Distinct())
             CheckVersion(table, line.Version);
-        var (rows, names) = (line.Rows.Select(Of).ToList(), new SortedSet<Row>(Row.Order));
+        var (rows, names) = (line.Rows.Select(row => Of(row, line.IsUndo)).ToList(), new SortedSet<Row>(Row.Order));
         return rows.Find(row => !names.Add(row.Name)) is { } twice
             ? throw new FormatException($"it has {twice.Given} twice")
             : rows;
@@ -99,7 +99,7 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
             : $"The line is for version {version}, so write it again from a new export"));
     }
 
-    private CheckedRow Of(CorrectedRow row)
+    private CheckedRow Of(CorrectedRow row, bool isUndo)
     {
         try
         {
@@ -112,7 +112,7 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
                 throw new FormatException($"\"after\" lacks {path}. It must be the whole row");
             if (after is not null && name.Name.Length - table.Stored.Prefix.Length > TableLimits.KeyBytes)
                 throw new FormatException($"its key has more than {TableLimits.KeyBytes} bytes");
-            var value = after is null ? null : ValueOf(after.Value, before, access, table);
+            var value = after is null ? null : ValueOf(after.Value, before, access, table, isUndo);
             return new(row, access, table, name, key, before, after, value);
         }
         catch (Exception wrong) when (wrong is not OutOfMemoryException)
@@ -161,13 +161,14 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
     }
 
     /// <summary>Returns the object that a handler would set to get exactly this JSON.</summary>
-    private object ValueOf(JsonElement after, JsonElement? before, TableAccess access, BoundTable table)
+    private object ValueOf(JsonElement after, JsonElement? before, TableAccess access, BoundTable table, bool isUndo)
     {
         var (known, hidden) = StoredJson.Project(BytesOf(after), table.Row);
         var (value, problem) = release.Format.Read("", known, access.RowType);
         var written = release.Format.WriteValue(
             value ?? throw new FormatException($"the leader's release cannot read \"after\": {WithForm(problem)}"),
-            access.RowType, refusesNull: before is null || !HasUndeclaredNull(before.Value, access, table));
+            access.RowType,
+            refusesNull: !isUndo && (before is null || !HasUndeclaredNull(before.Value, access, table)));
         var whole = before is { } old
             ? StoredJson.Carry(written, BytesOf(old), table.Row)
             : StoredJson.Complete(written, table.Row.Stored, StoredJson.Present);

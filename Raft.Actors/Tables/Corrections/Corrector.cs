@@ -124,10 +124,12 @@ internal sealed class Corrector(
         foreach (var (row, old, _) in changed.Where(one => one.Old is not null))
             new IndexEntries(tables, row.Table with { Indexes = [.. MovesOf(row)] }, row.Name)
                 .Replace(TableRow.Of(old!), null);
-        foreach (var (row, _, _) in changed)
+        foreach (var (row, old, _) in changed)
         {
             if (row.Value is null)
                 row.Access.Remove(row.Key);
+            else if (_request.Lines[0].IsUndo)
+                tables.Replace(row.Table, row.Name, old, StoredFormOf(row.Given, row.Table));
             else
                 row.Access.Set(row.Key, row.Value);
         }
@@ -147,12 +149,13 @@ internal sealed class Corrector(
     private void Assume(CorrectedRow row)
     {
         var (table, name) = _check.PlaceOf(row);
-        TableRow? next = row.After is { } after
-            ? new(tables.Catalog.Revision, CorrectionCheck.BytesOf(row.Key), CorrectionCheck.Complete(after, table))
-            : null;
         var indexes = table.Indexes.Select(one => (one.Index with { IsUnique = false }, one.Columns));
-        tables.Replace(table with { Indexes = [.. indexes] }, name, tables.Rows.Find(name), next);
+        tables.Replace(table with { Indexes = [.. indexes] }, name, tables.Rows.Find(name), StoredFormOf(row, table));
     }
+
+    private TableRow? StoredFormOf(CorrectedRow row, BoundTable table) => row.After is { } after
+        ? new(tables.Catalog.Revision, CorrectionCheck.BytesOf(row.Key), CorrectionCheck.Complete(after, table))
+        : null;
 
     private List<UniqueValue> UniqueValuesOf(List<CheckedRow> rows) =>
     [

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 
 namespace Raft.Specs.Pure.Tables;
 
 /// <summary>Local times, undeclared null items and stale index values: new ones are refused, old ones stay.</summary>
-public sealed class ValueFaultSpecs : TableBench
+public sealed class ValueFaultSpecs : Corrections.CorrectionBench
 {
     private static readonly DateTime Local = new(2027, 1, 5, 9, 30, 0, DateTimeKind.Local);
     private static readonly DateTime Utc = new(2027, 1, 5, 9, 30, 0, DateTimeKind.Utc);
@@ -127,6 +126,46 @@ public sealed class ValueFaultSpecs : TableBench
         Assert.Equal(7, Read(() => items[1].Stage));
     }
 
+    [Fact]
+    public void Undo_brings_back_a_row_with_a_local_time()
+    {
+        var items = Deploy<Visit>();
+
+        TakeBackDeletionOf("{'At':'2027-01-05T09:30:00.0000000 local','Note':'','Step':null,'Days':null}");
+
+        Assert.Equal(DateTimeKind.Local, Read(() => items[1].At.Kind));
+    }
+
+    [Theory]
+    [InlineData("[null]")]
+    [InlineData("null")]
+    public void Undo_brings_back_a_row_with_a_null(string tags)
+    {
+        Deploy<Post>();
+
+        TakeBackDeletionOf($"{{'Tags':{tags},'Gaps':null,'Links':null,'Short':null}}");
+    }
+
+    [Fact]
+    public void Undo_brings_back_a_row_with_a_stale_value_and_its_index_entry()
+    {
+        var items = Deploy<User>();
+
+        TakeBackDeletionOf("{'Email':'ana@x','Logins':0,'Key':'OLD@X'}");
+
+        Assert.Equal([1], Keys(() => items.Seek(user => user.Key).At("OLD@X")));
+    }
+
+    /// <summary>The same line from an operator's hand is a new value.</summary>
+    private void TakeBackDeletionOf(string row)
+    {
+        var note = Correction.NoteOf(new UndoStep(7, 1000, "delete", [], []));
+
+        Assert.DoesNotContain(CorrectionOutcome.Applied, Correct(Line(Row(1, null, row))));
+        Assert.Equal(
+            [CorrectionOutcome.Applied], Correct(LineWith($"'history':'h1','note':'{note}',", Row(1, null, row))));
+    }
+
     private string Refusal<TRow>(RaftTable<int, TRow> items, TRow row)
         where TRow : notnull => Fails(() => Do(() => items.Set(1, row)));
 
@@ -136,7 +175,7 @@ public sealed class ValueFaultSpecs : TableBench
         var (tables, table) = (TableScope.TablesOf(Machine.Handlers)!, Engine.Binding["items"]);
         var name = new CompactWriter().Raw(table.Stored.Prefix).UsualKey(1, table.Key.Stored)!.Written;
         TableRow row = new(tables.Catalog.Revision, "1"u8.ToArray(), Encoding.UTF8.GetBytes(json));
-        tables.Replace(table, Row.Key(TableHead.Data, name), null, row);
+        tables.Replace(table, Actors.Storage.State.Row.Key(TableHead.Data, name), null, row);
     });
 
     private sealed record Visit(DateTime At, string Note = "", Step? Step = null, RaftMap<DateTime, int>? Days = null);
