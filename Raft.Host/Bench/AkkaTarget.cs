@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Raft.Actors;
 using Raft.Actors.Client;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 
 namespace Raft.Host.Bench;
 
@@ -27,21 +28,25 @@ internal sealed class AkkaTarget : IBenchTarget
     {
         _nodes = nodes;
         _timeout = timeout;
-        _system = ActorSystem.Create("raft-bench", ConfigurationFactory.ParseString(
-            $$"""
-            akka {
-              loglevel = ERROR
-              stdout-loglevel = ERROR
-              log-dead-letters = off
-              actor.provider = remote
-              remote.dot-netty.tcp { hostname = "{{OwnAddress(nodes[0])}}", port = 0, maximum-frame-size = 4MiB }
-            }
-            """).WithFallback(Secret(secretFile)).WithFallback(RaftSettings.DefaultConfig()));
+        _system = ActorSystem.Create("raft-bench", SettingsFor(nodes[0], secretFile));
         _store = new KeyValueStore(RaftClient.Connect(_system, group, nodes));
     }
 
     /// <inheritdoc/>
     public string Name => $"akka {string.Join(", ", _nodes)}";
+
+    /// <summary>The settings of the actor system. Whoever reaches the node can reach its port too.</summary>
+    public static Config SettingsFor(Address node, string? secretFile) => ConfigurationFactory.ParseString(
+        $$"""
+        akka {
+          loglevel = ERROR
+          stdout-loglevel = ERROR
+          log-dead-letters = off
+          actor.provider = remote
+          remote.dot-netty.tcp { hostname = "{{OwnAddress(node)}}", port = 0, maximum-frame-size = 4MiB }
+        }
+        """).WithFallback(Secret(secretFile)).WithFallback(PeerGuard.Settings)
+        .WithFallback(RaftSettings.DefaultConfig());
 
     /// <inheritdoc/>
     public async Task<BenchResult> Put(int client, string key, byte[] value, CancellationToken cancel) =>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Remoting;
+using Raft.Host.Bench;
 using Raft.Host.Nodes;
 
 namespace Raft.Specs.InProcess.Host.Security;
@@ -39,6 +40,18 @@ public sealed class AkkaMessageSpecs : IAsyncLifetime
     [InlineData(22, "Akka.Dispatch.SysMsg.Failed, Akka")]
     public void Messages_that_stop_actors_or_create_objects_are_refused(int serializer, string manifest) =>
         Assert.Same(RefusedMessage.Instance, _system.Serialization.Deserialize([], serializer, manifest));
+
+    [Fact]
+    public async Task The_port_of_the_benchmark_has_the_same_protection()
+    {
+        var own = ((ExtendedActorSystem)_system).Provider.DefaultAddress;
+        var bench = ActorSystem.Create("bench", AkkaTarget.SettingsFor(own, secretFile: null));
+
+        var read = bench.Serialization.Deserialize("{}"u8.ToArray(), 1, "");
+        await bench.Terminate();
+
+        Assert.Same(RefusedMessage.Instance, read);
+    }
 
     [Fact]
     public void Each_serializer_of_Akka_is_replaced_or_reviewed()
