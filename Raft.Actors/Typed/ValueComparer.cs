@@ -96,7 +96,8 @@ internal sealed class ValueComparer
     public static IEnumerable<FieldInfo> DataOf(Type type) =>
         type.GetFields(Own).Where(field => !field.IsDefined(typeof(Protocol.NotDataAttribute)));
 
-    private static bool IsIgnored(MemberInfo member) =>
+    /// <summary>Whether an attribute says that a member is not stored.</summary>
+    public static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttributes().Any(one => IgnoreAttributes.Contains(one.GetType().Name)
             && one is not JsonIgnoreAttribute { Condition: not JsonIgnoreCondition.Always });
 

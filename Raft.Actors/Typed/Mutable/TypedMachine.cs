@@ -27,6 +27,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
     private Action<string>? _warn;
+    private long _changes;
 
     /// <summary>Creates a state machine that stores its types with System.Text.Json.</summary>
     /// <param name="json">
@@ -135,7 +136,8 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
     /// <summary>
     /// Captures the state. Return a deep copy or an immutable object: another thread writes it while the state
-    /// machine applies more commands. The snapshot replaces the log only if it reads back as an equal state.
+    /// machine applies more commands. The snapshot replaces the log only if it reads back as an equal state. Mark a
+    /// field that is not part of the state, such as a cache or a metric, with <c>[JsonIgnore]</c>.
     /// </summary>
     protected abstract TState Capture();
 
@@ -204,6 +206,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         if (read.Value is not TCommand known)
             return read.IsUnknown ? throw read.UnreadableCommand() : TypedBytes.Refusal(read.Problem);
         _last = default;                        // the state may keep the command, and change it
+        Interlocked.Increment(ref _changes);
         _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
         try
         {
@@ -240,6 +243,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         var read = StreamedState.Read(_bytes, image, typeof(TState));
         if (read.Value is not null && image.ReadByte() >= 0)
             read = new Decoded(null, "it has the timers or effects of a RaftMachine");
+        Interlocked.Increment(ref _changes);
         Restore(read.Value is TState state ? state : throw read.UnreadableState());
         _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
@@ -264,46 +268,28 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         return _last.Command;
     }
 
-    /// <summary>Restores the copy of a state into a second machine. Returns what is then wrong, or null.</summary>
-    private string? ProblemOfRestore(TState state, Func<object> copy, bool asJson)
-    {
-        try
-        {
-            // A serializer of the user may leave out what it can compute again.
-            var isExact = asJson || _bytes.UsesAkkasJson(state);
-            if (CreateEmpty() is not { } second)
-                return !asJson && isExact ? ValueComparer.OfAllFields(state, copy()) : null;
-            if (ReferenceEquals(second, this))
-                return "CreateEmpty returns the running state machine. Return a new one, or null";
-            var comparers = RestoreCheck.ComparersOf(second);
-            second.Restore((TState)copy());
-            if (RestoreCheck.LostComparer(comparers, second) is { } path)
-                return $"{path} has another comparer after Restore. Pass the comparer to each copy of the collection";
-            var again = second.Capture();
-            if (_warn is { } warn && RestoreCheck.SharedPart(again, second.Capture()) is { } shared)
-            {
-                _warn = null;
-                warn($"Capture does not copy {shared}, which is mutable. If a command changes it while a snapshot is "
-                    + "written, that command counts twice after a restart. Return a deep copy, or make it immutable");
-            }
-
-            var difference =
-                isExact ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
-            return difference is null
-                ? null
-                : $"after Restore, a second state machine captures another state: {difference}";
-        }
-        catch (Exception broken) when (broken is not OutOfMemoryException)
-        {
-            return $"a second state machine (see CreateEmpty) throws {broken.GetType().Name} when it restores the "
-                + $"state: {broken.Message}";
-        }
-    }
-
     private sealed class Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine, TState state, bool asJson)
         : IMachineImage
     {
+        private readonly FieldSample _sample = FieldSample.Of<TState>(machine);
+        private readonly long _changes = machine._changes;
+
+        /// <summary>The path of a mutable object that the capture shares with the machine, or null.</summary>
+        private string? _shared;
+
         public void WriteTo(Stream target)
+        {
+            Write(target);
+            if (_shared is null)
+                return;
+            var shallow = $"Capture does not copy {_shared}, which is mutable, so a snapshot fails if a command runs "
+                + "while it is written. Return a deep copy, or make it immutable";
+            if (Interlocked.Read(ref machine._changes) != _changes)
+                throw new UnrestorableStateException(shallow);
+            Interlocked.Exchange(ref machine._warn, null)?.Invoke(shallow);
+        }
+
+        private void Write(Stream target)
         {
             if (asJson)
             {
@@ -316,8 +302,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
 
             var written = machine._bytes.TryWrite(state, typeof(TState), asJson, out var problem)
                 ?? throw new UnrestorableStateException(problem);
-            if (machine.ProblemOfRestore(state, () => machine._bytes.Read(written, typeof(TState)).Value!, asJson)
-                is { } lost)
+            if (ProblemOfRestore(() => machine._bytes.Read(written, typeof(TState)).Value!) is { } lost)
                 throw new UnrestorableStateException(lost);
             target.Write(written.Span);
         }
@@ -334,9 +319,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 var difference = machine._bytes.Json?.ReferenceHandler is null
                     ? ValueComparer.OfAllFields(state, copy)
                     : ValueComparer.OfGraph(state!, copy);
-                return difference is null
-                    ? machine.ProblemOfRestore(state!, () => copy, asJson)
-                    : $"{changed}: {difference}";
+                return difference is null ? ProblemOfRestore(() => copy) : $"{changed}: {difference}";
             }
             catch (OutOfMemoryException)
             {
@@ -345,6 +328,39 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
             catch (Exception broken)
             {
                 return $"it cannot be compared with its copy: {broken.Message}";
+            }
+        }
+
+        /// <summary>Restores a copy of the state into a second machine. Returns what is then wrong, or null.</summary>
+        private string? ProblemOfRestore(Func<object> copy)
+        {
+            try
+            {
+                // A serializer of the user may leave out what it can compute again.
+                var isExact = asJson || machine._bytes.UsesAkkasJson(state);
+                if (machine.CreateEmpty() is not { } second)
+                    return !asJson && isExact ? ValueComparer.OfAllFields(state, copy()) : null;
+                if (ReferenceEquals(second, machine))
+                    return "CreateEmpty returns the running state machine. Return a new one, or null";
+                var comparers = RestoreCheck.ComparersOf(second);
+                second.Restore((TState)copy());
+                if (RestoreCheck.LostComparer(comparers, second) is { } path)
+                    return $"{path} has another comparer after Restore. Pass it to each copy of the collection";
+                var again = second.Capture();
+                _shared = RestoreCheck.SharedPart(again, second.Capture());
+                var difference =
+                    isExact ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
+                if (difference is not null)
+                    return $"after Restore, a second state machine captures another state: {difference}";
+                return _sample.DifferenceFrom(second, withPrivate: isExact) is { } lost
+                    ? $"after Restore, {machine.GetType().Name}{lost}. Let Capture and Restore keep it, or mark the "
+                        + "field with [JsonIgnore] if it is not part of the state"
+                    : null;
+            }
+            catch (Exception broken) when (broken is not OutOfMemoryException)
+            {
+                return $"a second state machine (see CreateEmpty) throws {broken.GetType().Name} when it restores the "
+                    + $"state: {broken.Message}";
             }
         }
     }
