@@ -1,10 +1,10 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Versions of a state machine that can describe their stored types. A value that equals its default is not stored, so
-/// no hash shows that a release has given the same bytes another meaning.
+/// The stored types of a state machine. A value that equals its default is not stored, so no hash shows that a release
+/// has given the same bytes another meaning.
 /// </summary>
-internal interface IDescribedTypes : ISuccession
+internal interface IDescribedTypes
 {
     /// <summary>The shapes and defaults of this release; null if they are too large or cannot be described.</summary>
     byte[]? DescribeTypes();

@@ -38,6 +38,9 @@ internal sealed record MachineAbilities
     /// <summary>Its versions, or null.</summary>
     public ISuccession? Succession { get; init; }
 
+    /// <summary>Its stored types, or null.</summary>
+    public IDescribedTypes? Types { get; init; }
+
     /// <inheritdoc cref="IRehearsal.WritesResults"/>
     public bool WritesResults => Rehearsal is { WritesResults: true };
 

@@ -34,6 +34,7 @@ internal sealed class ImmutableRunner(IImmutableMachine newest) : IMachineRunner
         Rehearsal = Versions,
         KindOf = TypedBytes.NameIn,
         Succession = Versions,
+        Types = Versions,
         PendingWork = new AppliedPendingWork(() => Active),
         Configure = Versions.Configure,
         Copies = 2,

@@ -86,6 +86,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         Hashed = this as IHashedState,
         ChecksSnapshots = () => CreateEmpty() is not null,
         KindOf = TypedBytes.NameIn,
+        Types = _bytes.Format is { } format ? SinceDefaults.Of(format, typeof(TState), typeof(TCommand)) : null,
         ReadRequest = request => request switch
         {
             Protocol.ClientCommand sent => _bytes.Read(sent.Command, typeof(TCommand)).Value,

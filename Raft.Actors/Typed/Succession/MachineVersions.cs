@@ -5,7 +5,7 @@ namespace Raft.Actors.Machines;
 /// <see cref="MachineCore"/>, and only the active one has a state. This class passes entries, queries and images to it,
 /// and converts the requests of earlier versions on the way.
 /// </summary>
-internal sealed class MachineVersions : IRehearsal, IDescribedTypes
+internal sealed class MachineVersions : IRehearsal, ISuccession, IDescribedTypes
 {
     private static readonly ReadOnlyMemory<byte> Nothing = new MachineEntry(EntryCause.Tick).Write();
 

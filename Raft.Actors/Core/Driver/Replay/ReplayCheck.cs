@@ -57,7 +57,7 @@ internal sealed class ReplayCheck(ReplayDigest digest, Applier applier)
     /// <summary>Compares the types of a machine with those in the digest, if both have any.</summary>
     public void CompareTypes(MachineAbilities machine)
     {
-        Types = digest.Shapes is { } stored ? (machine.Succession as IDescribedTypes)?.ChangesSince(stored) : null;
+        Types = digest.Shapes is { } stored ? machine.Types?.ChangesSince(stored) : null;
 
         // The replay may use a value of the snapshot, and then remove it.
         _findsInSnapshot = First > 1 && Types is { Edits: not null } ? Types.Capture([]) : null;

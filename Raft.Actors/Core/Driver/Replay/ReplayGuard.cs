@@ -256,7 +256,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
 
     private byte[]? DescribeTypes()
     {
-        if (node.Abilities.Succession is not Machines.IDescribedTypes types)
+        if (node.Abilities.Types is not { } types)
             return null;
         var shapes = types.DescribeTypes();
         if (shapes is null)

@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The defaults of the <see cref="SinceAttribute"/> members in the state and the commands of a mutable state machine.
+/// It has no successor that could change one, so each edit counts as a change of its data.
+/// </summary>
+internal sealed class SinceDefaults : IDescribedTypes
+{
+    // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
+    private const byte Format = 0x80;
+    private const int LongestValue = 100;
+
+    private readonly Dictionary<string, (string Name, string Json)> _byStoredPath = [];
+    private readonly HashSet<Type> _seen = [];
+    private readonly JsonFormat _format;
+
+    private SinceDefaults(JsonFormat format) => _format = format;
+
+    /// <summary>Returns null if there is no such member.</summary>
+    public static SinceDefaults? Of(JsonFormat format, Type state, Type command)
+    {
+        using var culture = InvariantScope.Begin();
+        var defaults = new SinceDefaults(format);
+        defaults.Visit(state, "state");
+        defaults.Visit(command, "command");
+        return defaults._byStoredPath.Count == 0 ? null : defaults;
+    }
+
+    public byte[] DescribeTypes() => _byStoredPath
+        .Aggregate(new CompactWriter().Byte(Format), (to, one) => to.Text(one.Key).Text(one.Value.Json))
+        .Written.ToArray();
+
+    public ITypeChanges? ChangesSince(byte[] description)
+    {
+        var from = new CompactReader(description);
+        for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
+        {
+            var (path, first) = (from.Text(), from.Text());
+            if (_byStoredPath.TryGetValue(path, out var own) && own.Json != first)
+                return new Edit($"the default of {own.Name} was {first}, and is now {own.Json}");
+        }
+
+        return null;
+    }
+
+    private void Visit(Type declared, string path)
+    {
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        try
+        {
+            if (_seen.Add(type))
+                VisitParts(type, path);
+        }
+        catch (Exception unusual) when (unusual is not OutOfMemoryException)
+        {
+            // Only a user's converter can write this type, and then it decides what is stored.
+        }
+    }
+
+    private void VisitParts(Type type, string path)
+    {
+        var contract = _format.ContractOf(type);
+        if (contract.KeyType is { } key)
+            Visit(key, $"{path}[key]");
+        if (contract.ElementType is { } item)
+            Visit(item, $"{path}[]");
+        else if (ValueComparer.IsOfDotNet(type) || StorableTypes.IsCollection(type))
+        {
+            // A converter hides the items of some collections, and the parts of a tuple.
+            foreach (var (at, part) in type.GenericTypeArguments.Index())
+                Visit(part, $"{path}<{at}>");
+        }
+
+        foreach (var subclass in contract.PolymorphismOptions?.DerivedTypes ?? [])
+            Visit(subclass.DerivedType, $"{path}({subclass.TypeDiscriminator})");
+        foreach (var member in contract.Properties.Where(one => one is { Get: not null, CustomConverter: null }))
+        {
+            if (JsonContracts.VersionOf(member) > 1 && DefaultOf(contract, member) is { } json)
+                _byStoredPath[$"{path}.{member.Name}"] = ($"{TypeNames.Show(type)}.{member.Name}", json);
+            Visit(member.PropertyType, $"{path}.{member.Name}");
+        }
+    }
+
+    /// <summary>Null for a default with parts, whose JSON also changes when its own type gets a member.</summary>
+    private string? DefaultOf(JsonTypeInfo contract, JsonPropertyInfo member)
+    {
+        object? value;
+        if (JsonContracts.ParameterOf(member) is { HasDefaultValue: true } parameter)
+            value = JsonContracts.DefaultOf(parameter);
+        else if (!JsonContracts.TryInitialValue(contract, member, out value))
+            return null;
+        if (value is not null && !StorableTypes.IsAtom(value.GetType()))
+            return null;
+        var json = value is null ? "null" : Encoding.UTF8.GetString(_format.WriteValue(value, member.PropertyType));
+        return json[..Math.Min(json.Length, LongestValue)];
+    }
+
+    private sealed record Edit(string Edits) : ITypeChanges
+    {
+        public string? Additions => null;
+
+        public Func<bool> Capture(IEnumerable<ReadOnlyMemory<byte>> payloads) => () => true;
+    }
+}
