@@ -301,7 +301,10 @@ internal sealed class RecoverVerb : Verb
         OfflineOptions.PrintNextSteps(line, node, next);
         if (node.OtherGroups() is [_, ..] others)
             WriteError(line, $"the folder also has {string.Join(", ", others)}. Before you start {node.Name}, "
-                + "recover each group that has lost its majority too");
+                + "recover each group that has lost its majority too"
+                + (node.IsPlaced() ? "" : ". If one has kept its majority, the other hosts may have its last writes. "
+                    + "Then start them with their folders after all, and empty one folder at a time. Before the next "
+                    + "one, run the raft add that raft status names, for each group"));
     }
 
     private void Print(ParseResult line, JsonObject json, string text) =>

@@ -51,6 +51,7 @@ public sealed class SetRecoverySpecs
         var some = await bank.Offline(0, [.. recover, "--shards", "1,3"]);
         Assert.Matches(@"bank-2\tterm \d+\tindex \d+\tcan be recovered", some.Error);
         Assert.Contains("the folder also has other. Before", some.Error);
+        Assert.Contains("empty one folder at a time", some.Error);
         Assert.Equal("2 of 3 shards of bank are recovered on n0. Not recovered: bank-2\n", some.Output);
         await bank.Offline(2, [.. recover, "--shards", "2-4"]);
         Assert.Contains("ACKNOWLEDGED, in bank-2.", (await bank.Offline(0, recover)).Error);
