@@ -64,6 +64,13 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected void Unrelated(string path) => _release.AddUnrelated(path);
 
     /// <summary>
+    /// Says that this release declares a name again that an earlier one has given up with <see cref="Unrelated"/>, and
+    /// wants its old values. They were not updated meanwhile. Keep this line as long as the name.
+    /// </summary>
+    /// <param name="path">Such as <c>orders</c> or <c>orders.Note</c>.</param>
+    protected void Revive(string path) => _release.AddRevived(path);
+
+    /// <summary>
     /// States the default with which a property was added, after you have edited that default. The rows of a backup
     /// from before the property then get this value. The catalog refuses a release whose line is missing or wrong.
     /// </summary>
@@ -74,19 +81,23 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// <summary>
     /// Changes the record of a table's rows, in one release and without a pause. Handlers see only the new record.
     /// Until you activate the version, rows are stored as the old one, so you can roll back. The activation converts
-    /// them in the background, and then switches to them at once.
+    /// and checks them in the background, and switches only if none has failed.
     /// </summary>
     /// <remarks>
-    /// Two things wait for that switch: a row that changes when it is converted back and forth, and a search by an
+    /// Some requests wait for that switch: a row that changes when it is converted back and forth, and the use of an
     /// index that the two records do not share. The functions may use only their argument.
     /// </remarks>
     /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
     /// <param name="table">The table, declared with the new record.</param>
     /// <param name="convert">Converts the record of the previous release, which you keep under another name.</param>
     /// <param name="back">Converts a new record back.</param>
+    /// <param name="discards">
+    /// The old values that may not come back from both functions, such as <c>orders.Note</c>. Any other fails the copy.
+    /// </param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or the table has a migration.</exception>
     protected void Migrate<TKey, TOld, TRow>(
-        int version, RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back)
+        int version, RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back,
+        IEnumerable<string>? discards = null)
         where TKey : notnull
         where TOld : notnull
         where TRow : notnull
@@ -97,13 +108,13 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
         var former = _release.AddFormer(table.Access.Name, typeof(TKey), typeof(TOld));
         table.Access.Converter =
             new(_release, former, table.Access, old => convert((TOld)old), row => back((TRow)row));
-        _release.AddMigration(new(version, former, [table.Access], convert));
+        _release.AddMigration(new(version, former, [table.Access], convert, [.. discards ?? []]));
     }
 
     /// <summary>
     /// Gives a table a new key, or splits or merges tables. <b>The new tables refuse requests temporarily from the
-    /// rollout until the switch.</b> You can roll back until you activate the version. The activation copies the rows
-    /// in the background, then switches to the new tables at once, and erases the former one.
+    /// rollout until the switch.</b> The rows are copied and checked as soon as all members have the release. You
+    /// can roll back until you activate the version, which switches to the new tables and erases the former one.
     /// </summary>
     /// <param name="version">2 for the first release with migrations or drops, 3 for the next, and so on.</param>
     /// <param name="from">A table of <see cref="Former"/>. Several of one version are copied in their order.</param>
@@ -112,16 +123,22 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// Gets the key and the row of each former row, and sets rows in the new tables. It can read all tables. It must
     /// read a row before it replaces it, so that two old keys cannot give one new key by accident.
     /// </param>
+    /// <param name="discards">
+    /// The old values that the function may ignore, such as <c>orders.Note</c>. Any other fails the copy. The name of
+    /// the table alone lets it set nothing for some rows.
+    /// </param>
     /// <exception cref="InvalidOperationException">A table has another migration.</exception>
     protected void Migrate<TKey, TOld>(
-        int version, RaftTable<TKey, TOld> from, IEnumerable<RaftTable> into, Action<TKey, TOld> copy)
+        int version, RaftTable<TKey, TOld> from, IEnumerable<RaftTable> into, Action<TKey, TOld> copy,
+        IEnumerable<string>? discards = null)
         where TKey : notnull
         where TOld : notnull
     {
         ArgumentNullException.ThrowIfNull(from);
         ArgumentNullException.ThrowIfNull(into);
         ArgumentNullException.ThrowIfNull(copy);
-        _release.AddMigration(new(version, from.Access, [.. into.Select(table => table.Access).Distinct()], copy)
+        TableAccess[] targets = [.. into.Select(table => table.Access).Distinct()];
+        _release.AddMigration(new(version, from.Access, targets, copy, [.. discards ?? []])
         {
             Copy = (key, row) => copy((TKey)key, (TOld)row),
         });

@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using Raft.Actors.Client;
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 using Raft.Testing.Schema;
 
 namespace Raft.Testing;
@@ -33,8 +32,8 @@ public static class RaftCatalog
     /// Compares a release with the catalog in a backup, as a node does at its start. Then it runs the release's
     /// migrations on a scratch copy of all rows, in the folder for temporary files. It runs no handler.
     /// <para>
-    /// It only names on the console what a migration discards, and the rows that do not fit the release: those that it
-    /// cannot read, that <c>back</c> fails on, or that have a null where the release declares none.
+    /// It only names on the console the other rows that do not fit the release: those that it cannot read, or that have
+    /// a null where it declares none.
     /// </para>
     /// </summary>
     /// <param name="backup">The path of a recent backup of the group, or of its whole set.</param>
@@ -129,36 +128,31 @@ public static class RaftCatalog
                 if (release.Engine.Inspect(part.OpenState()).Mismatch is { } why)
                     throw new RaftCatalogException($"This release would misread {name}. {why}");
                 var report = Try(release.Engine, part, text => progress($"{name}: {text}"));
-                if (!report.Failures.IsEmpty)
+                if (report.Failures is [_, ..])
                     throw new RaftCatalogException(
-                        $"The activation of this release would fail in {name}:{TrialReport.Listed(report.Failures)}");
-                foreach (var loss in report.Losses)
-                    warn($"{name}: {loss}");
-                if (report.Warnings.IsEmpty)
+                        $"The activation of this release would fail in {name}:{CopyReport.Listed(report.Failures)}");
+                if (report.Unfit is [])
                     continue;
-                var unfit = $"Some rows of {name} do not fit this release:{TrialReport.Listed(report.Warnings)}";
+                var unfit = $"Some rows of {name} do not fit this release:{CopyReport.Listed(report.Unfit)}";
                 warn(strict ? throw new RaftCatalogException(unfit) : unfit);
             }
         }
     }
 
-    private static TrialReport Try(TableEngine release, Backup backup, Action<string> progress)
+    private static OfflineTrial Try(TableEngine release, Backup backup, Action<string> progress)
     {
-        var trial = release.TrialOf(release.Schema.Newest, new ConsensusSettings().MaxCommandBytes);
         var (folder, shownAt) = (Directory.CreateTempSubdirectory("raft-verify-"), Stopwatch.GetTimestamp());
+        var trial = new OfflineTrial(release, new ConsensusSettings().MaxCommandBytes, text =>
+        {
+            if (Stopwatch.GetElapsedTime(shownAt) < TimeSpan.FromSeconds(1))
+                return;
+            shownAt = Stopwatch.GetTimestamp();
+            progress(text);
+        });
         try
         {
-            RowImage<TableHead>.Read(backup.OpenState(), image =>
-            {
-                foreach (var text in trial.Run(image.Head, image.Rows, folder.FullName))
-                {
-                    if (Stopwatch.GetElapsedTime(shownAt) < TimeSpan.FromSeconds(1))
-                        continue;
-                    shownAt = Stopwatch.GetTimestamp();
-                    progress(text);
-                }
-            });
-            return trial.Result;
+            trial.Run(backup.OpenState(), folder.FullName);
+            return trial;
         }
         finally
         {

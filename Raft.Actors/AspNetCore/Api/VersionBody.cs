@@ -8,8 +8,7 @@ namespace Raft.AspNetCore;
 /// <param name="WithOlderData">The members without a known snapshot of the active version.</param>
 /// <param name="Summary">All of this in sentences, with the next step.</param>
 /// <param name="Shards">The number of shards, if all of this holds for a whole set.</param>
-/// <param name="Progress">What the leader's dry run of tables is doing, while one runs.</param>
-/// <param name="Warnings">The rows that do not fit the release in a dry run, and what it would discard.</param>
+/// <param name="Progress">What the copy of the tables is doing, while one runs.</param>
 internal sealed record VersionBody(
     int Active, int Newest, int Oldest, IReadOnlyList<string> NotUpgraded, IReadOnlyList<string> WithOlderData,
-    string Summary, int? Shards = null, string? Progress = null, IReadOnlyList<string>? Warnings = null);
+    string Summary, int? Shards = null, string? Progress = null);

@@ -22,7 +22,7 @@ internal sealed class VersionApi(ProcessGroups groups)
     public async Task Get(GroupSite site, HttpContext context)
     {
         if (await GroupSite.Reader.Timeout(context, "shards") is { } timeout)
-            await Serve(site, context, timeout, (_, _) => Task.FromResult<IReadOnlyList<string>>([]));
+            await Serve(site, context, timeout, (_, _) => Task.CompletedTask);
     }
 
     public async Task Activate(GroupSite site, HttpContext context)
@@ -48,7 +48,7 @@ internal sealed class VersionApi(ProcessGroups groups)
     /// <summary>Carries out a request, and answers with the versions after it.</summary>
     private async Task Serve(
         GroupSite site, HttpContext context, TimeSpan timeout,
-        Func<VersionCalls, CancellationToken, Task<IReadOnlyList<string>>> first)
+        Func<VersionCalls, CancellationToken, Task> first)
     {
         var (shards, shard) = (RequestReader.Target(context)["shards"], site.Group.Link.Shard);
         if (shards is not (null or "all"))
@@ -82,7 +82,7 @@ internal sealed class VersionApi(ProcessGroups groups)
         limit.CancelAfter(timeout + TimeSpan.FromMilliseconds(200));
         try
         {
-            var warnings = await first(calls, limit.Token);
+            await first(calls, limit.Token);
             var versions = await calls.Versions(context.RequestAborted);
             var summary = set is null && shard is { Count: > 1 }
                 ? $"{shard.Group}, one of {shard.Count} shards: {versions.Describe(coversAll: false)}"
@@ -92,8 +92,7 @@ internal sealed class VersionApi(ProcessGroups groups)
                     + "that final. First resolve the problem that raft status shows.";
             var body = new VersionBody(
                 versions.Active, versions.Newest, versions.Oldest, NamesOf(versions.NotUpgraded),
-                NamesOf(versions.WithOlderData), summary, set?.Count, versions.Trial?.Progress,
-                warnings is [] ? null : warnings);
+                NamesOf(versions.WithOlderData), summary, set?.Count, versions.Copy.Progress);
             await context.Response.WriteAsJsonAsync(body, AdminJson.Bodies.VersionBody);
         }
         catch (CommandFailedException failed)

@@ -49,8 +49,8 @@ internal interface IResultDuties
     /// <summary>The leader's refusal of a command, or null.</summary>
     CommandAnswer? Refuse(ReadOnlyMemory<byte> command);
 
-    /// <summary>The answer to a query of <see cref="Machines.RaftVersions.IsQuery"/>.</summary>
-    ReadAnswer.Value Versions(ReadOnlyMemory<byte> query);
+    /// <summary>The answer to <see cref="Machines.RaftVersions.Query"/>.</summary>
+    ReadAnswer.Value Versions();
 
     /// <summary>Called after each turn. Returns a leadership transfer if one is due, or null.</summary>
     StartTransfer? TurnEnded();

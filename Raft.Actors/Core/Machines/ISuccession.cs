@@ -55,7 +55,7 @@ internal interface ISuccession
 /// An order to activate a version. A client sends it as a command, but the leader carries it out and never appends it.
 /// </summary>
 /// <param name="Version">The version.</param>
-/// <param name="IsRehearsal">Whether the leader only tries the conversion.</param>
+/// <param name="IsRehearsal">Whether the leader only tries the conversion, or begins the copy of tables.</param>
 internal readonly record struct ActivationRequest(int Version, bool IsRehearsal)
 {
     /// <summary>The highest version of a state machine.</summary>
@@ -74,28 +74,6 @@ internal readonly record struct ActivationRequest(int Version, bool IsRehearsal)
     }
 
     public ReadOnlyMemory<byte> Write() => new CompactWriter().Byte(Mark).Number(Version).Flag(IsRehearsal).Written;
-}
-
-/// <summary>Asks the leader of tables for a dry run of an activation, or for its report.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Id">Tells this dry run from others.</param>
-internal readonly record struct TrialRequest(int Version, long Id)
-{
-    /// <summary>The query. Its answer is that of <see cref="RaftVersions.Query"/>, with the report.</summary>
-    public ReadOnlyMemory<byte> Write() => new CompactWriter().Raw(RaftVersions.Query.Span).Number(Version).Number(Id)
-        .Written;
-
-    /// <summary>Returns null for any other query.</summary>
-    public static TrialRequest? Read(ReadOnlyMemory<byte> query)
-    {
-        if (!query.Span.StartsWith(RaftVersions.Query.Span))
-            return null;
-        var from = new CompactReader(query[1..]);
-        var (version, id) = (from.Number(), from.Number());
-        return from.Complete && version is > 0 and <= ActivationRequest.MaxVersion && id > 0
-            ? new((int)version, id)
-            : null;
-    }
 }
 
 /// <summary>The versions of a <c>RaftMachine</c> in a group, as its leader knows them.</summary>
@@ -123,7 +101,7 @@ public sealed record RaftVersions(
     /// <summary>The latest addition that the log has used, so that no rollback can end it.</summary>
     internal int Used { get; init; }
 
-    /// <summary>For tables: the number of fills and migrations that are running. Otherwise null.</summary>
+    /// <summary>For tables: the number of migrations that 0.8.0 has activated and not ended. Otherwise null.</summary>
     internal int? Fills { get; init; }
 
     /// <summary>For tables: a hash of the steps and indexes of the leader's release.</summary>
@@ -135,8 +113,8 @@ public sealed record RaftVersions(
     /// <summary>For tables: the names of those that refuse requests until a migration has switched, or null.</summary>
     internal string? Waiting { get; init; }
 
-    /// <summary>For tables: the leader's dry run, or null. Only its caller gets the findings.</summary>
-    internal TrialReport? Trial { get; init; }
+    /// <summary>For tables: the copy of their migrations.</summary>
+    internal CopyReport Copy { get; init; } = CopyReport.None;
 
     /// <summary>The state of the upgrade, and the next step.</summary>
     public override string ToString() => Describe(coversAll: true);
@@ -149,8 +127,10 @@ public sealed record RaftVersions(
         : Newest > Active && NotUpgraded.Count > 0
             ? FormattableString.Invariant(
                 $" Version {Newest} is missing on {string.Join(", ", NotUpgraded)}: finish the rollout first.")
+        : Newest > Active && !Copy.Failures.IsEmpty
+            ? FormattableString.Invariant($" The migration of version {Copy.Version} has failed: see its problem.")
         : Newest > Active ? FormattableString.Invariant($" Version {Newest} can be activated.")
-        : Fills > 0 ? " A migration or a fill is still running, so keep its line in your code."
+        : Fills > 0 ? " A migration is still running, so keep its line in your code."
         : Fills == 0 && Active > 1 && coversAll && !HasReplacedSteps
             ? FormattableString.Invariant($" You can replace its steps in your code with Succeeds({Active}).")
         : Fills == 0 ? ""
@@ -159,10 +139,10 @@ public sealed record RaftVersions(
         : Active == 1 ? ""
         : coversAll ? " No member needs an earlier class, so you can delete it."
         : " This shard needs no earlier class, but keep it until no other shard does.")
-        + (Waiting is null ? "" : $" Until its migration is complete, requests for {Waiting} are refused.");
+        + (Waiting is null ? "" : $" Until its migration has switched, requests for {Waiting} are refused.");
 
-    internal static bool IsQuery(ReadOnlyMemory<byte> query) =>
-        query.Span is [Mark] || TrialRequest.Read(query) is not null;
+    /// <summary>A client of version 0.8.0 adds some bytes when it waits for a dry run.</summary>
+    internal static bool IsQuery(ReadOnlyMemory<byte> query) => query.Span is [Mark, ..];
 
     /// <summary>Returns null for the answer of a leader whose library has no successors.</summary>
     internal static RaftVersions? Read(ReadOnlyMemory<byte> answer)
@@ -180,7 +160,7 @@ public sealed record RaftVersions(
             {
                 HasReplacedSteps = from.Flag(),
                 Waiting = from.Text() is { Length: > 0 } names ? names : null,
-                Trial = from.Flag() ? TrialReport.Read(ref from) : null,
+                Copy = from.Flag() ? CopyReport.Read(ref from) : CopyReport.None,
             };
         return from.Broken ? null : read;
 
@@ -194,7 +174,7 @@ public sealed record RaftVersions(
         var to = new CompactWriter().Byte(Mark).Number(Active).Number(Newest).Number(Oldest)
             .Text(string.Join(',', NotUpgraded)).Text(string.Join(',', WithOlderData)).Number(Usable).Number(Used);
         if (Fills is { } running)
-            to.Number(running).Number(StepsHash).Flag(HasReplacedSteps).Text(Waiting ?? "").Flag(Trial is not null);
-        return (Trial?.WriteTo(to) ?? to).Written;
+            Copy.WriteTo(to.Number(running).Number(StepsHash).Flag(HasReplacedSteps).Text(Waiting ?? "").Flag(true));
+        return to.Written;
     }
 }

@@ -63,7 +63,7 @@ internal enum Blockers
     /// <summary>Its release would misread its tables, or needs a newer library on another member.</summary>
     Incompatible = 1 << 20,
 
-    /// <summary>Its release adds to its tables, and their catalog does not have that yet.</summary>
+    /// <summary>The catalog lacks what its release adds, or it has not checked a migration's indexes yet.</summary>
     Undeclared = 1 << 21,
 }
 

@@ -9,8 +9,7 @@ internal static class CatalogAdvice
     private const int MaxShown = 10;
 
     private const string OwnIds =
-        "Keep the type of a command with [RaftOnce], though: a new one does not know the old ids, so a request that is "
-        + "repeated across the deployment would run twice.";
+        "If the command has [RaftOnce], give the new one Continues with the old name, so that it knows the old ids.";
 
     /// <summary>Returns sentences, or null if there is no difference.</summary>
     /// <param name="differences">What <see cref="CatalogMerge"/> has found.</param>
@@ -49,6 +48,17 @@ internal static class CatalogAdvice
         UnwrittenColumn(var index, var column) =>
             $"This release lacks {column}, so its rows would collide in the index {index.Name}. First deploy the "
             + "property without [RaftIndex], and drop the index with raft tables --drop-index.",
+        OtherReply(var message, var path, var stored, var own) =>
+            $"In the reply to '{message}', {ReplyFit.Show(path)} was {stored}, and this release has {own}, so callers "
+            + "of the other release would misread it. Give that property another name, or the message a new "
+            + "[RaftType].",
+        MayContinue(var own, var stored) =>
+            $"'{own.Command}' is new, and does not know the ids of '{stored}'. If it replaces that command, write "
+            + $"[RaftOnce(Continues = \"{stored[(stored.IndexOf(':', StringComparison.Ordinal) + 1)..]}\")], so that "
+            + "a request which is repeated across the deployment runs once. Otherwise write [RaftOnce(OwnIds = true)].",
+        OtherIds(var own) =>
+            $"'{own.Command}' continues the ids of '{own.Continues}', which has no {own.Property} of that type. Give "
+            + "both keys the same stored name and type.",
         At place => $"'{place.Path}' {Predicate(place, nextVersion)}",
         _ => throw new ArgumentOutOfRangeException(nameof(difference)),
     };
@@ -97,6 +107,10 @@ internal static class CatalogAdvice
         LacksInOldRecord =>
             "is stored, and the old record of the migration lacks it, so handlers would see its default. Give that "
             + "record the property, and pass it on in your functions.",
+        Reused(var path) =>
+            "was removed, and this release has it again, so its old values would come back. For a new purpose, choose "
+            + $"another name, or first erase them with Drop. If you want them back, write Revive(\"{path}\") in the "
+            + "constructor.",
         DroppedChoice(var path) => $"cannot be dropped, because rows may have it. Write {Unrelated(path)}.",
         PartlyDropped(var path, var drop) =>
             $"would keep its values after {drop}. Write {drop with { Path = path }}, or {Unrelated(path)} to keep "

@@ -24,7 +24,7 @@ internal static class CatalogAgreement
     }
 
     private static HashSet<string> FactsOf(CatalogBinding restored) => restored.Declared.Root.WithPaths()
-        .Select(one => TextOf(one.Path, one.Shape))
+        .Where(one => !CatalogReplies.IsOne(one.Path)).Select(one => TextOf(one.Path, one.Shape))
         .Concat(restored.Mismatch is null ? [] : ["a conflict with the release"]).ToHashSet();
 
     private static string TextOf(string path, Shape part) => path

@@ -30,6 +30,9 @@ internal sealed class ShapePair(Shape stored, Shape own)
     /// <summary>Whether it also has the catalog's defaults, so that it can read incomplete JSON as it is.</summary>
     public bool IsSame { get; } = Agree(stored, own, comparesDefaults: true);
 
+    /// <summary>Whether a sender can lack one of its properties.</summary>
+    public bool HasDefaults { get; } = stored.Flatten().Any(part => part.Default is not null);
+
     private static bool Agree(Shape stored, Shape? own, bool comparesDefaults) =>
         own is not null && stored.HasTypeOf(own) && (!comparesDefaults || HasDefaultOf(stored, own))
         && stored.Parts.Index().All(part => Agree(
@@ -77,8 +80,8 @@ internal sealed class CatalogBinding
         (Catalog, Release, Schema) = (catalog, release, schema);
         (Declared, var differences) = CatalogMerge.Of(catalog, release);
         (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
-        (WithOwnFacts, HasTooManyFacts) =
-            differences.IsEmpty ? CatalogFacts.Learn(Declared, schema.Root) : (catalog, false);
+        (WithOwnFacts, HasTooManyFacts) = !differences.IsEmpty ? (catalog, false) : CatalogFacts.Learn(
+            CatalogReplies.Learn(Removals.Learn(Declared, schema), schema.Replies), schema.Root);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
         foreach (var table in catalog.Tables)
@@ -102,7 +105,9 @@ internal sealed class CatalogBinding
     /// <summary>The catalog with the additions of this release.</summary>
     public TableCatalog Declared { get; }
 
-    /// <summary>The same with its <see cref="CatalogFacts"/>, which it records when it leads.</summary>
+    /// <summary>
+    /// The same with what it records when it leads: its replies, removals and <see cref="CatalogFacts"/>.
+    /// </summary>
     public TableCatalog WithOwnFacts { get; }
 
     public bool HasFacts { get; }

@@ -31,6 +31,15 @@ internal abstract record CatalogDifference
     /// <summary>The release lacks a property of a unique index.</summary>
     public sealed record UnwrittenColumn(TableIndex Index, string Column) : CatalogDifference;
 
+    /// <summary>A value in the reply to a message has another type than in an earlier release.</summary>
+    public sealed record OtherReply(string Message, string Path, Shape Stored, Shape Own) : CatalogDifference;
+
+    /// <summary>A new command may replace a stored one, whose ids it would not know.</summary>
+    public sealed record MayContinue(OnceIds Own, string Stored) : CatalogDifference;
+
+    /// <summary>A command continues the ids of one that has no such key.</summary>
+    public sealed record OtherIds(OnceIds Own) : CatalogDifference;
+
     /// <summary>It concerns one table, message, property or choice.</summary>
     public abstract record At(string Path) : CatalogDifference;
 
@@ -71,6 +80,9 @@ internal abstract record CatalogDifference
 
     /// <summary>The new record of a pending migration has a stored property, and its old record does not.</summary>
     public sealed record LacksInOldRecord(string Path) : At(Path);
+
+    /// <summary>A later release has a name that an earlier one has removed.</summary>
+    public sealed record Reused(string Path) : At(Path);
 
     public sealed record DroppedChoice(string Path) : At(Path);
 

@@ -9,8 +9,6 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class CatalogMerge
 {
-    private static readonly string Queries = TableSchema.NameOf(MessageKind.Query, "");
-
     private readonly TableCatalog _catalog;
     private readonly TableSchema _schema, _release;
     private readonly List<CatalogDifference> _differences = [];
@@ -62,7 +60,7 @@ internal sealed class CatalogMerge
         if (_schema.Newest < _catalog.Version)
             return new OlderVersion(_catalog.Version, _schema.Newest);
         if (_schema.Oldest > _catalog.Version || _catalog.Steps.Except(_schema.Steps).Any(step =>
-                step.Kind == StepKind.Migrate && step.Version > _catalog.CompleteVersion
+                step.Kind == StepKind.Migrate && !_catalog.HasSwitched(step.Version)
                 && step.Version <= _schema.Oldest))
             return new SkippedSteps(_schema.Oldest);
         var done = _catalog.Steps.ToLookup(step => step.Version);
@@ -70,7 +68,7 @@ internal sealed class CatalogMerge
                 (done.Contains(own.Key) || own.Key <= _schema.Oldest)
                 && !WithoutFills(own).SequenceEqual(WithoutFills(done[own.Key]))) is { } other)
             return new OtherSteps(other.Key, [.. done[other.Key]]);
-        return _catalog.Steps.FirstOrDefault(step => step.Version <= _catalog.CompleteVersion
+        return _catalog.Steps.FirstOrDefault(step => _catalog.HasSwitched(step.Version)
             && _schema.Steps.Contains(step) && step.HasLedTo(_schema.At(step.Version - 1).Root.Find(step.Path)))
             is { } used
             ? new UsedVersion(used)
@@ -85,6 +83,10 @@ internal sealed class CatalogMerge
         var root = Merge(_catalog.Root, _schema.DeclaredRoot, "", isKey: false);
         if (_differences.Count == 0)
             _differences.AddRange(FirstDefaults.Edited(_catalog.Root, _schema.DeclaredRoot));
+        _differences.AddRange(CatalogReplies.Conflicts(_catalog.Root, _schema.Replies));
+        _differences.AddRange(Removals.Reused(_catalog, _schema));
+        if (_differences.Count == 0)
+            _differences.AddRange(OnceIds.Conflicts(_catalog.Root, _schema));
         var added =
             _schema.Indexes.ExceptBy(_catalog.Indexes.Select(index => index.Name), index => index.Name).ToList();
         var conflicts = CatalogIndexes.Conflicts(_catalog, _schema, root, added, _newDrops).ToList();
@@ -106,6 +108,7 @@ internal sealed class CatalogMerge
             _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
             {
                 PendingDrops = _catalog.PendingDrops.AddRange(_newDrops.Select(drop => drop.Path)),
+                Removals = Removals.With(_catalog, _schema),
             };
     }
 
@@ -134,7 +137,7 @@ internal sealed class CatalogMerge
             return Refuse(stored, new OtherFlags(path, stored, own));
         if (!stored.HasTypeOf(own) && !Widenings.IsFormer(stored, own))
         {
-            if (IsOfQuery(path) || IsInKey(path) || Widenings.Widened(stored, own) is not { } wider)
+            if (TableSchema.IsOfQuery(path) || IsInKey(path) || Widenings.Widened(stored, own) is not { } wider)
                 return Refuse(stored, new OtherType(path, stored, own, isKey));
             (stored, _addsName) = (wider, true);
         }
@@ -194,10 +197,10 @@ internal sealed class CatalogMerge
         _lacking.Add(path);
 
         // This is no rollback. The release's handlers know the property, and would see its default.
-        if (drop is null && !part.IsChoice && parent.Length > 0 && _release.Begins > _catalog.CompleteVersion
+        if (drop is null && !part.IsChoice && parent.Length > 0 && !_catalog.HasSwitched(_release.Begins)
             && _release.Root.WithPaths().Any(later => later.Path == path))
             return Refuse(part, new LacksInOldRecord(path));
-        if (drop is null && !_schema.Unrelated.Contains(Shape.WithoutKeyMarks(path)) && !IsOfQuery(path))
+        if (drop is null && !_schema.Unrelated.Contains(Shape.WithoutKeyMarks(path)) && !TableSchema.IsOfQuery(path))
         {
             _unexplained.Add(path);
             if (!part.IsChoice)
@@ -224,12 +227,10 @@ internal sealed class CatalogMerge
     /// <summary>No query is stored, so it may change in any way. The catalog only has its first defaults.</summary>
     private Shape Refuse(Shape stored, At difference)
     {
-        if (!IsOfQuery(difference.Path))
+        if (!TableSchema.IsOfQuery(difference.Path))
             _differences.Add(difference);
         return stored;
     }
-
-    private static bool IsOfQuery(string path) => path.StartsWith(Queries, StringComparison.Ordinal);
 
     private static bool NeedsDefault(Shape part, string parent) =>
         parent.Length > 0 && part is { IsChoice: false, Default: null };

@@ -51,8 +51,7 @@ internal sealed record FirstDefaults(ImmutableDictionary<string, string> Values)
     /// <summary>The properties that are younger than their record. No query is stored.</summary>
     private static IEnumerable<(string Path, string Json)> AddedIn(Shape root) =>
         from one in PropertiesIn(root, "")
-        where one is { IsAdded: true, Part.Default: not null }
-            && !one.Path.StartsWith(TableSchema.NameOf(MessageKind.Query, ""), StringComparison.Ordinal)
+        where one is { IsAdded: true, Part.Default: not null } && !TableSchema.IsOfQuery(one.Path)
         select (one.Path, one.Part.Default!);
 
     private static string? JsonOf(object? value, Shape part, JsonFormat format)

@@ -35,6 +35,34 @@ internal sealed class ShapePlace(Shape stored, Shape? own, ShapePlace? parent)
         _ => [],
     };
 
+    /// <summary>The single values in some complete JSON, each with its place. An empty collection has none.</summary>
+    public IEnumerable<(JsonElement Value, ShapePlace Place)> ValuesIn(JsonElement value) =>
+        PartsOf(value)?.SelectMany(part => part.Place.ValuesIn(part.Value)) ?? [(value, this)];
+
+    /// <summary>The properties or items of some complete JSON, or null for a single value.</summary>
+    public IEnumerable<(JsonElement Value, ShapePlace Place)>? PartsOf(JsonElement value)
+    {
+        if (stored.Kind == ShapeKind.Record && value.ValueKind == JsonValueKind.Object)
+        {
+            var variant = VariantOf(value);
+            return variant.Properties.Select(part => (value.GetProperty(part.Name), variant.Enter(part)));
+        }
+
+        return stored.Kind != ShapeKind.Collection ? null : value.ValueKind switch
+        {
+            JsonValueKind.Object => PartsOf(value.EnumerateObject().Single().Value),
+            JsonValueKind.Array when stored.Type == Shape.Map =>
+                value.EnumerateArray().SelectMany(pair => pair.EnumerateArray().Select((part, at) => (part, Item(at)))),
+            JsonValueKind.Array => value.EnumerateArray().Select(item => (item, Item(0))),
+            _ => null,
+        };
+    }
+
+    /// <summary>Whether a value here is the default of its property, or a null where there is no default.</summary>
+    public bool IsUnset(JsonElement value) => stored.Default is null || parent is null
+        ? value.ValueKind == JsonValueKind.Null
+        : StoredJson.IsDefault(value, parent, stored);
+
     private IEnumerable<(JsonElement, ShapePlace)> Below(JsonElement record) => Properties.SelectMany(part =>
         part.Kind != ShapeKind.Atom && record.TryGetProperty(part.Name, out var inner)
             ? Enter(part).RecordsIn(inner)

@@ -211,7 +211,7 @@ internal static class StoredJson
             throw TableFailure.NeedsUpgrade(
                 $"{place.Path} has a value of the type {place.Stored}, which this node's release cannot hold");
         if (place.Own is { Kind: ShapeKind.Enum } own && value.ValueKind == JsonValueKind.String
-            && value.GetString()! is var text && own.Find(text, isChoice: true) is null
+            && value.GetString() is { } text && own.Find(text, isChoice: true) is null
             && !(own.Type == Shape.Flags && text.Split(", ").All(flag => own.Find(flag, isChoice: true) is not null)))
             throw Unknown($"{place.Path}.{text}");
     }
@@ -271,7 +271,7 @@ internal static class StoredJson
 
     public static void Copy(Utf8JsonWriter to, JsonElement value) => to.WriteRawValue(BytesOf(value), true);
 
-    private static ReadOnlySpan<byte> BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value);
+    public static ReadOnlySpan<byte> BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value);
 
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {

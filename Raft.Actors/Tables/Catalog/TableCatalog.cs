@@ -17,7 +17,9 @@ internal sealed record StoredTable(string Name, long Id, long Revision)
 /// </summary>
 /// <param name="Revision">Grows with each change. Rows, timers, effects and receipts name the one they follow.</param>
 /// <param name="Version">The active version.</param>
-/// <param name="CompleteVersion">The version up to which all fills and migrations have ended.</param>
+/// <param name="CompleteVersion">
+/// The version up to which all migrations have switched. It is the active one, unless 0.8.0 has activated a migration.
+/// </param>
 /// <param name="ActivatedAt">The revision of the last activation. No earlier release writes any more.</param>
 /// <param name="LastId">The highest id of a table or an index.</param>
 /// <param name="Root">See <see cref="TableSchema.Root"/>.</param>
@@ -36,6 +38,9 @@ internal sealed record TableCatalog(
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
 
+    /// <summary>The stored names that a release has given up.</summary>
+    public ImmutableArray<Removal> Removals { get; init; } = [];
+
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
     public static TableCatalog Read(ReadOnlyMemory<byte> bytes)
@@ -48,7 +53,13 @@ internal sealed record TableCatalog(
         {
             PendingDrops = from.Texts(),
         };
-        return from.Complete ? catalog : throw new InvalidDataException("the catalog of its tables cannot be read");
+        return !from.Complete ? throw new InvalidDataException("the catalog of its tables cannot be read")
+            : !catalog.PendingDrops.Any(Removal.IsOne) ? catalog
+            : catalog with
+            {
+                PendingDrops = catalog.PendingDrops.RemoveAll(Removal.IsOne),
+                Removals = [.. catalog.PendingDrops.Where(Removal.IsOne).Select(Removal.Read)],
+            };
     }
 
     /// <summary>The forms that a row of a table can have: its own type, and its subclasses.</summary>
@@ -72,23 +83,30 @@ internal sealed record TableCatalog(
     /// <summary>The same for all properties of an index.</summary>
     public IEnumerable<string> PathsOf(TableIndex index) => index.Columns.SelectMany(one => PathsOf(index.Table, one));
 
+    /// <summary>Whether the migrations of a version have replaced their tables.</summary>
+    public bool HasSwitched(int version) => version <= CompleteVersion;
+
     /// <summary>The last complete migration of a table that has changed the order of a list, or 0.</summary>
     /// <param name="table">The table.</param>
     /// <param name="list">See <see cref="TableStep.KeptLists"/>; null for any change.</param>
     public int MigrationOf(string table, string? list = null) => Steps.LastOrDefault(step =>
-        step.Kind == StepKind.Migrate && step.Path == table && step.Version <= CompleteVersion
+        step.Kind == StepKind.Migrate && step.Path == table && HasSwitched(step.Version)
         && (list is null || !step.KeptLists.Contains(list)))?.Version ?? 0;
 
     /// <summary>Whether a path names a property, or a part of it.</summary>
     public static bool IsWithin(string path, string property) =>
         $"{path}.".StartsWith($"{property}.", StringComparison.Ordinal);
 
+    /// <summary>Whether a path leads into another: to a property, a subclass or the keys of a map.</summary>
+    public static bool IsBelow(string path, string above) => path.Length > above.Length
+        && path.StartsWith(above, StringComparison.Ordinal) && path[above.Length] is '.' or '(' or '[';
+
     public ReadOnlyMemory<byte> Write() => Root
         .WriteTo(new CompactWriter().Number(Revision).Number(Version).Number(CompleteVersion)
             .Number(ActivatedAt).Number(LastId))
         .List(Tables, (to, table) => to.Text(table.Name).Number(table.Id).Number(table.Revision))
         .List(Indexes, (to, index) => index.WriteTo(to)).List(Steps, (to, step) => step.WriteTo(to))
-        .Texts(PendingDrops).Written;
+        .Texts([.. PendingDrops, .. Removals.Select(one => one.Write())]).Written;
 
     /// <summary>The next revision. Unchanged parts of the root must be the same objects as before.</summary>
     public TableCatalog Next(Shape root, IEnumerable<TableIndex> indexes)
@@ -120,15 +138,17 @@ internal sealed record TableCatalog(
             ActivatedAt = Revision + 1,
             Steps = Steps.AddRange(steps),
             PendingDrops = PendingDrops.RemoveAll(dropped.Contains),
+            Removals = RemovalsOutside(dropped),
         };
 
         Shape Without(Shape shape, string path) => WithParts(shape, shape.PartsIn(path)
-            .Where(one => !dropped.Contains(one.Path)).Select(one => Without(one.Part, one.Path)));
+            .Where(one => !dropped.Contains(one.Path.Replace(CatalogReplies.Prefix, "", StringComparison.Ordinal)))
+            .Select(one => Without(one.Part, one.Path)));
     }
 
-    /// <summary>The catalog after the switch of a version's migrations.</summary>
+    /// <summary>The catalog after the switch of the migrations up to a version.</summary>
     /// <param name="version">The version.</param>
-    /// <param name="steps">Its steps that migrate, as the release that has made the copy has them.</param>
+    /// <param name="steps">The steps that migrate, as the release that has made the copy has them.</param>
     /// <param name="hidden">A catalog with the new tables.</param>
     public TableCatalog Switch(int version, List<TableStep> steps, TableCatalog hidden)
     {
@@ -142,6 +162,7 @@ internal sealed record TableCatalog(
             Tables = [.. Tables.Where(table => !replaced.Contains(table.Name)), .. hidden.Tables],
             Indexes = [.. Indexes.Where(index => !replaced.Contains(index.Table)), .. hidden.Indexes],
             Steps = [.. Steps.Select(step => steps.Find(step.Equals) ?? step)],
+            Removals = RemovalsOutside(replaced),
         };
     }
 
@@ -150,4 +171,7 @@ internal sealed record TableCatalog(
         parts.ToImmutableArray() is var all && all.SequenceEqual(shape.Parts, ReferenceEquals)
             ? shape
             : shape with { Parts = all };
+
+    private ImmutableArray<Removal> RemovalsOutside(HashSet<string> erased) =>
+        Removals.RemoveAll(one => erased.Any(path => one.Path == path || IsBelow(one.Path, path)));
 }

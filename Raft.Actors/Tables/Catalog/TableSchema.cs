@@ -3,93 +3,6 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>The numbers are stored.</summary>
-internal enum StepKind : byte
-{
-    Drop = 0,
-
-    /// <summary>Only stored data and nodes of version 0.8.0 have it: see <see cref="UnfinishedFills"/>.</summary>
-    Fill = 1,
-
-    /// <summary>A migration replaces, removes or creates the table. Version 0.7.0 cannot read it.</summary>
-    Migrate = 2,
-}
-
-/// <summary>A change that waits for the activation of a version.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Kind">The kind of change.</param>
-/// <param name="Path">The table, message or property.</param>
-/// <param name="Meanwhile">The type and the default for a dropped property that has none; or null.</param>
-internal sealed record TableStep(int Version, StepKind Kind, string Path, Shape? Meanwhile = null)
-{
-    private const int MostChanges = 16;
-
-    /// <summary>The table whose rows it changes. For a step of a message, that is no table's name.</summary>
-    public string Table => Path.Split('.', '(', '[')[0];
-
-    /// <summary>
-    /// For a migration: the orders of rows that stay the same, so that their page tokens do too. Each is the columns of
-    /// an index with commas, or empty for the key.
-    /// </summary>
-    public ImmutableArray<string> KeptLists { get; init; } = [];
-
-    /// <summary>
-    /// For a migration: hashes of the parts that only the old table has, after <c>-</c>, and of those that only the new
-    /// one has, after <c>+</c>. They tell it from a later migration to which someone has given the same version.
-    /// </summary>
-    public ImmutableArray<string> Changes { get; init; } = [];
-
-    /// <summary>A part that only one of them has counts without its type, which a later release may widen.</summary>
-    public static ImmutableArray<string> ChangesBetween(Shape? old, Shape? next)
-    {
-        return [.. OnlyIn(old, next).Select(part => $"-{part}"), .. OnlyIn(next, old).Select(part => $"+{part}")];
-
-        static IEnumerable<string> OnlyIn(Shape? one, Shape? other)
-        {
-            var others = PartsOf(other).ToLookup(part => part.Path, part => part.Typed);
-            return PartsOf(one).Where(part => !others[part.Path].Contains(part.Typed))
-                .Select(part => others.Contains(part.Path) ? part.Typed : part.Path).Take(MostChanges);
-        }
-    }
-
-    public static TableStep Read(ref CompactReader from)
-    {
-        var step = new TableStep(
-            (int)from.Number(), (StepKind)from.UpTo((byte)StepKind.Migrate), from.Text(),
-            from.Flag() ? Shape.Read(ref from) : null);
-        return step.Kind == StepKind.Migrate ? step with { KeptLists = from.Texts(), Changes = from.Texts() } : step;
-    }
-
-    public void WriteTo(CompactWriter to)
-    {
-        to.Number(Version).Byte((byte)Kind).Text(Path).Flag(Meanwhile is not null);
-        Meanwhile?.WriteTo(to);
-        if (Kind == StepKind.Migrate)
-            to.Texts(KeptLists).Texts(Changes);
-    }
-
-    /// <summary>Whether a table looks like the result of this migration. A removed part may be back.</summary>
-    public bool HasLedTo(Shape? table)
-    {
-        var parts = PartsOf(table).SelectMany(part => new[] { part.Path, part.Typed }).ToHashSet();
-        var has = Changes.ToLookup(change => change[0], change => parts.Contains(change[1..]));
-        return table is not null && has.Count > 0 && !has['+'].Contains(false)
-            && (!has.Contains('-') || has['-'].Contains(false));
-    }
-
-    /// <summary>A later release may edit <see cref="Meanwhile"/>, and it is still the same step.</summary>
-    public bool Equals(TableStep? other) => (Version, Kind, Path) == (other?.Version, other?.Kind, other?.Path);
-
-    public override int GetHashCode() => HashCode.Combine(Version, Kind, Path);
-
-    public override string ToString() => $"{Kind}({Version}, \"{Path}\")";
-
-    private static IEnumerable<(string Path, string Typed)> PartsOf(Shape? table) =>
-        from one in table?.WithPaths() ?? []
-        let path = FieldHash.Empty.And(one.Path)
-        select ($"{path.Value >> 32:x8}", $"{path.And(one.Shape.Type).And(one.Shape.IsNullable).Value >> 32:x8}");
-}
-
 /// <summary>An index of a table.</summary>
 /// <param name="Table">The name of the table.</param>
 /// <param name="Columns">The stored names of its properties.</param>
@@ -123,6 +36,18 @@ internal sealed record TableSchema(
     public const int MaxStages = 33;
 
     private const byte Format = 1;
+
+    // Version 0.8.0 passes over a path in Unrelated that names nothing.
+    private const string RevivedMark = "revived ";
+
+    /// <summary>The removed paths whose old values it wants back.</summary>
+    public ImmutableArray<string> Revived { get; init; } = [];
+
+    /// <summary>The commands of <see cref="OnceKeys"/>. A release with version 0.8.0 has none.</summary>
+    public ImmutableArray<OnceIds> Ids { get; init; } = [];
+
+    /// <summary>See <see cref="CatalogReplies"/>. They are not sent.</summary>
+    public ImmutableArray<Shape> Replies { get; init; } = [];
 
     /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
     public FirstDefaults FirstDefaults { get; init; } = FirstDefaults.None;
@@ -170,6 +95,13 @@ internal sealed record TableSchema(
     public static string NameOf(MessageKind kind, string name) =>
         (kind == MessageKind.Command ? "command:" : kind == MessageKind.Query ? "query:" : "effect:") + name;
 
+    /// <summary>Whether a path is in a query or a reply. Neither is stored, so it may come and go.</summary>
+    public static bool IsOfQuery(string path) => path.StartsWith("query:", StringComparison.Ordinal);
+
+    /// <summary>Whether the release has said that it lacks a stored name on purpose.</summary>
+    public bool Forgoes(string path) => Unrelated.Contains(path)
+        || Steps.Any(step => step.Kind == StepKind.Drop && Shape.WithoutKeyMarks(step.Path) == path);
+
     /// <summary>The beginning of a name in the root that says what it is. That of a table is empty.</summary>
     public static string GroupOf(Shape part) => part.Name[..(part.Name.IndexOf(':', StringComparison.Ordinal) + 1)];
 
@@ -182,10 +114,14 @@ internal sealed record TableSchema(
             var begins = schema is null ? 0 : (int)from.Number();
             if (from.Byte() != Format || begins < schema?.Begins + 1 || schema?.Stages.Count() >= MaxStages)
                 return null;
+            var (root, indexes) = (Shape.Read(ref from), from.List(TableIndex.Read));
+            var (once, lacked) = (from.Texts(), from.Texts());
+            var revived = lacked.RemoveAll(path => !path.StartsWith(RevivedMark, StringComparison.Ordinal));
             schema = new TableSchema(
-                Shape.Read(ref from), from.List(TableIndex.Read), from.Texts(), from.Texts(), (int)from.Number(),
-                from.List(TableStep.Read))
+                root, indexes, once, lacked.RemoveRange(revived), (int)from.Number(), from.List(TableStep.Read))
             {
+                Revived = [.. revived.Select(path => path[RevivedMark.Length..])],
+                Ids = [.. OnceIds.ReadAll(once)],
                 Earlier = schema,
                 Begins = begins,
             };
@@ -199,7 +135,9 @@ internal sealed record TableSchema(
 
     private CompactWriter WriteTo(CompactWriter to) => DeclaredRoot
         .WriteTo((Earlier?.WriteTo(to).Number(Begins) ?? to).Byte(Format))
-        .List(Indexes, (rest, index) => index.WriteTo(rest)).Texts(OnceKeys).Texts(Unrelated).Number(Oldest)
+        .List(Indexes, (rest, index) => index.WriteTo(rest))
+        .Texts([.. OnceKeys.Union(Ids.Select(one => one.Write()))])
+        .Texts([.. Unrelated, .. Revived.Select(path => RevivedMark + path)]).Number(Oldest)
         .List(Steps, (rest, step) => step.WriteTo(rest));
 
     /// <summary>Every node would fail on a catalog that breaks these rules.</summary>
@@ -210,31 +148,4 @@ internal sealed record TableSchema(
         && Root.Parts.All(part => GroupOf(part).Length > 0 || part is { Kind: ShapeKind.Collection, Type: Shape.Map })
         && Indexes.All(index => !index.Table.Contains(':', StringComparison.Ordinal) && index.Columns.All(
             name => TableCatalog.ColumnOf(Root.Find(index.Table), name) is { } column && KeyBytes.Supports(column)));
-}
-
-/// <summary>Lists in the bytes of a <see cref="CompactWriter"/>.</summary>
-internal static class CompactLists
-{
-    public delegate T ItemReader<out T>(ref CompactReader from);
-
-    public static ImmutableArray<T> List<T>(this ref CompactReader from, ItemReader<T> read)
-    {
-        var items = ImmutableArray.CreateBuilder<T>();
-        for (var left = from.Number(); left > 0 && !from.Broken; left--)
-            items.Add(read(ref from));
-        return items.ToImmutable();
-    }
-
-    public static CompactWriter List<T>(this CompactWriter to, ImmutableArray<T> items, Action<CompactWriter, T> write)
-    {
-        to.Number(items.Length);
-        foreach (var item in items)
-            write(to, item);
-        return to;
-    }
-
-    public static ImmutableArray<string> Texts(this ref CompactReader from) => from.List((ref rest) => rest.Text());
-
-    public static CompactWriter Texts(this CompactWriter to, ImmutableArray<string> texts) =>
-        to.List(texts, (rest, text) => rest.Text(text));
 }

@@ -24,6 +24,9 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     public const int MaxBytes = 4 << 20;
 
     private const int MaxQuoted = 100, MaxDepth = 320;
+    /// <summary>What follows the name of a command in the note that takes it back.</summary>
+    public const string AtPosition = " at position ";
+
     private const string TakesBack = "takes back ";
 
     /// <summary>The number of its shard, from 1. It is null or 1 for a group that is no shard.</summary>
@@ -55,10 +58,10 @@ internal sealed record Correction(IReadOnlyList<CorrectedRow> Rows)
     /// refused in a new row. The note says so, because the files and the leaders of all versions have that field.
     /// </summary>
     public bool IsUndo => Note?.StartsWith(TakesBack, StringComparison.Ordinal) == true
-        && Note.Contains(UndoStep.AtPosition, StringComparison.Ordinal);
+        && Note.Contains(AtPosition, StringComparison.Ordinal);
 
     /// <summary>The note of the line that takes a command back.</summary>
-    public static string NoteOf(UndoStep step) => $"{TakesBack}{step}";
+    public static string NoteOf(string command) => TakesBack + command;
 
     /// <summary>The history of a backup, as lines and a node's status name it; null if it has stored none.</summary>
     public static string? HistoryOf(LedgerSnapshot backup) => BackupOrigin.Of(backup).History;

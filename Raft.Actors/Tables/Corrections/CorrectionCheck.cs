@@ -83,7 +83,7 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
         var complete = Catalog.CompleteVersion;
         var steps = Catalog.Steps.Concat(binding.Release.Steps.Where(step => step.Kind == StepKind.Migrate))
             .Where(step => step.Table == table).ToList();
-        if (steps.Find(step => step.Version > complete) is { } pending)
+        if (steps.Find(step => !Catalog.HasSwitched(step.Version)) is { } pending)
             throw new FormatException(
                 $"{table} takes no corrections until version {pending.Version} is activated and complete, because that "
                 + "changes its rows. " + (pending.Version > Catalog.Version

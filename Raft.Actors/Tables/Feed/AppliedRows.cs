@@ -55,11 +55,11 @@ internal sealed class AppliedRows(CatalogBinding binding, TableRelease release) 
                 $"This release has no Table<{TypeNames.Show(typeof(TKey))}, {TypeNames.Show(typeof(TRow))}>"
                 + $"(\"{table}\")", nameof(table));
         // Until its switch, a table without back has no rows in this form, whatever an earlier release writes.
-        var isPending = own.MigratesAt > binding.Catalog.CompleteVersion;
-        if (isPending && own.Converter is null)
+        var form = own.FormIn(binding.Catalog);
+        if (form == TableForm.Closed)
             return [];
         using var culture = InvariantScope.Begin();
-        var (bound, converter) = (binding[table], isPending ? own.Converter : null);
+        var (bound, converter) = (binding[table], form == TableForm.Converted ? own.Converter : null);
         return
         [
             .. from change in _rows

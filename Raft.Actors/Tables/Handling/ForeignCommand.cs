@@ -4,33 +4,38 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// A command whose sender has other properties than the leader. A default in it can mean "not given" or "this value",
-/// and only the rows that the handler has replaced show whether the difference matters.
+/// A request whose sender has other properties than this release. What only the sender has must be null, because any
+/// other value may be chosen. What only this release has gets its default, which must not replace a stored value.
 /// </summary>
-/// <param name="Ignored">A property that the command has with its default, and that the leader lacks; or null.</param>
-/// <param name="Assumed">The properties that it lacks in the record of a row, so that they get their defaults.</param>
-internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, string Name)> Assumed)
+/// <param name="Chosen">A property with a value that this release would ignore, or null.</param>
+/// <param name="Ignored">
+/// Another one that it lacks, whose null or default may be meant to replace a value; or null.
+/// </param>
+/// <param name="Assumed">The properties that the sender lacks, each with the revision that has added it.</param>
+internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Shape Property, long Since)> Assumed)
 {
-    /// <summary>Looks at a command that the leader can read. Returns null if neither side lacks anything.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="shapes">Its shapes.</param>
-    /// <param name="rowRecords">The records that the leader's rows can contain.</param>
-    public static ForeignCommand? Of(StoredMessage command, ShapePair shapes, IReadOnlySet<Type> rowRecords)
+    /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
+    public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
     {
-        var (ignored, assumed) = (default(string), new HashSet<(Type, string)>());
-        foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(command.Json), shapes))
+        var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<(Shape, long)>());
+        foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
         {
             foreach (var part in variant.Properties)
             {
-                var isGiven = part.Since <= command.Revision && value.TryGetProperty(part.Name, out _);
-                if (variant.Own!.Find(part.Name) is null)
-                    ignored ??= isGiven ? part.PathIn(variant.Path) : null;
-                else if (!isGiven && rowRecords.Contains(variant.Own.Source!))
-                    assumed.Add((variant.Own.Source!, part.Name));
+                var isGiven = value.TryGetProperty(part.Name, out var given) && part.Since <= request.Revision;
+                var isKnown = variant.Own!.Find(part.Name) is not null;
+                if (isKnown && !isGiven)
+                    assumed.Add((part, AddedAt(part, variant) ?? long.MaxValue));
+                else if (!isKnown && isGiven)
+                {
+                    ignored ??= part.PathIn(variant.Path);
+                    if (given.ValueKind != JsonValueKind.Null && !schema.Forgoes(part.PathIn(variant.Path)))
+                        chosen ??= part.PathIn(variant.Path);
+                }
             }
         }
 
-        return ignored is null && assumed.Count == 0 ? null : new(ignored, assumed);
+        return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
     }
 
     /// <summary>Refuses a client's command after its handler has run, if it would ignore or erase a value.</summary>
@@ -50,13 +55,15 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
                     $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
                     + $"of {hidden}"));
             if (Assumed.Count > 0
-                && (Erased(StoredJson.Parse(old), StoredJson.Parse(TableRow.Of(row).Json), table.Row)
-                    ?? ErasedInNewForm(tables, migrations, table.Stored.Name, replaced, row)) is { } erased)
+                && (Replaced(StoredJson.Parse(old), StoredJson.Parse(TableRow.Of(row).Json), table.Row)
+                    ?? ReplacedInNewForm(tables, migrations, table.Stored.Name, replaced, row)) is { } erased)
                 throw tables.RefuseOnAllNodes(
                     $"the sender's release does not know {erased}, so the command would erase its stored value. Send "
                     + "it from a process whose release has that property");
         }
     }
+
+    private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;
 
     private static IEnumerable<(JsonElement Value, ShapePlace Record, ShapePlace Variant)> RecordsIn(
         JsonElement json, ShapePair shapes) =>
@@ -65,37 +72,60 @@ internal sealed record ForeignCommand(string? Ignored, HashSet<(Type Record, str
         where variant.Own is not null
         select (found.Value, found.Place, variant);
 
+    private static ILookup<string, StoredValue> ValuesIn(JsonElement json, ShapePair shapes) =>
+        (from found in RecordsIn(json, shapes)
+         from part in found.Variant.Properties
+         select (
+             Path: part.PathIn(found.Record.Path),
+             Value: new StoredValue(found.Value.GetProperty(part.Name), part, found.Variant)))
+        .ToLookup(one => one.Path, one => one.Value);
+
+    /// <summary>
+    /// Nothing says which new item of a collection an old one has become, so equal values cancel out.
+    /// </summary>
+    private static List<StoredValue> OnlyIn(IEnumerable<StoredValue> some, IEnumerable<StoredValue> others)
+    {
+        var counts = others.CountBy(one => one.Json.GetRawText()).ToDictionary();
+        return [.. some.Where(one => !Cancels(one.Json.GetRawText()))];
+
+        bool Cancels(string json) => counts.ContainsKey(json) && counts[json]-- > 0;
+    }
+
     /// <summary>Until a migration switches, commands have its new record, while the rows have the old one.</summary>
-    private string? ErasedInNewForm(
+    private string? ReplacedInNewForm(
         TableTransaction tables, DeclaredMigrations migrations, string table, Row replaced, Row row)
     {
-        if (migrations.All.FirstOrDefault(one => one.Source.Name == table)
+        if (migrations.Pending(tables.Catalog).FirstOrDefault(one => one.Source.Name == table)
                 is not { Converter: { } converter, Version: var version }
-            || version <= tables.Catalog.CompleteVersion
             || (converter.NewForm(tables, replaced), converter.NewForm(tables, row)) is not ({ } old, { } next))
             return null;
         var shape = tables.Binding.Release.At(version).DeclaredRoot.Find(table)!.Parts[1].AddedAt(1);
-        return Erased(old, next, new(shape with { Name = table }, shape));
+        return Replaced(old, next, new(shape with { Name = table }, shape));
     }
 
-    /// <summary>
-    /// The path at which an assumed default has taken the place of a value, or null. Nothing says which new item of a
-    /// collection an old one has become, so the values at each path are counted.
-    /// </summary>
-    private string? Erased(JsonElement old, JsonElement next, ShapePair shapes)
+    /// <summary>The path of a stored value that has changed, and may have done so because of an assumed one.</summary>
+    private string? Replaced(JsonElement old, JsonElement next, ShapePair shapes)
     {
-        var (had, has) = (ValuesIn(old), ValuesIn(next));
-        return has.FirstOrDefault(path => path.Any(one => one.IsDefault && one.IsAssumed)
-            && path.Count(one => !one.IsDefault) < had[path.Key].Count(one => !one.IsDefault))?.Key;
+        var had = ValuesIn(old, shapes);
+        return ValuesIn(next, shapes).FirstOrDefault(has => OnlyIn(had[has.Key], has) is [_, ..] lost
+            && Assumed.Exists(assumed => Explains(assumed, lost, OnlyIn(has, had[has.Key]), has)))?.Key;
+    }
 
-        ILookup<string, (bool IsDefault, bool IsAssumed)> ValuesIn(JsonElement json) =>
-            (from found in RecordsIn(json, shapes)
-             from part in found.Variant.Properties
-             where Assumed.Any(one => one.Name == part.Name)
-             select (
-                 Path: part.PathIn(found.Record.Path),
-                 IsDefault: StoredJson.IsDefault(found.Value.GetProperty(part.Name), found.Variant, part),
-                 IsAssumed: Assumed.Contains((found.Variant.Own!.Source!, part.Name))))
-            .ToLookup(one => one.Path, one => (one.IsDefault, one.IsAssumed));
+    /// <summary>The handler may store it under its own name, under a name that is as new, or as it is.</summary>
+    private static bool Explains(
+        (Shape Property, long Since) assumed, List<StoredValue> lost, List<StoredValue> gained,
+        IEnumerable<StoredValue> all)
+    {
+        var (stored, wasSet) = (lost[0], lost.Exists(one => !one.IsDefault));
+        return stored.Property.Name == assumed.Property.Name
+            ? gained.Count > 0 || (wasSet && all.Any(one => one.IsDefault))
+            : (wasSet && gained.Count > 0 && AddedAt(stored.Property, stored.Record) >= assumed.Since)
+                || (assumed.Property.Default is not (null or "null") and var json
+                    && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json))));
+    }
+
+    private sealed record StoredValue(JsonElement Json, Shape Property, ShapePlace Record)
+    {
+        public bool IsDefault => StoredJson.IsDefault(Json, Record, Property);
     }
 }

@@ -7,8 +7,9 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The receipt for the <see cref="RaftOnceAttribute"/> key of one command. It has the time of its end, the
-/// <see cref="CommandHash"/> and the reply. Below the level <see cref="FeatureLevel.SafeDefaults"/> it has the command
-/// itself. A second row sorts the receipts by that time, so a chore finds the expired ones.
+/// <see cref="CommandHash"/>, the reply and the hash of the reply's shape. Below the level
+/// <see cref="FeatureLevel.SafeDefaults"/> it has the command itself, and version 0.8.0 writes no shape. A second row
+/// sorts the receipts by that time, so a chore finds the expired ones.
 /// </summary>
 internal sealed class Receipts(
     TableTransaction tables, Row key, string keyText, StoredMessage command, long clockMs, long keepMs)
@@ -21,25 +22,35 @@ internal sealed class Receipts(
 
     private static ReadOnlySpan<byte> EmptyGuid => "\"00000000-0000-0000-0000-000000000000\""u8;
 
+    /// <summary>Whether its key is that of another command, which this one replaces.</summary>
+    private bool IsContinued { get; init; }
+
     /// <summary>Returns null if the command has no key.</summary>
     public static Receipts? For(TableTransaction tables, StoredMessage command, OnceKey once, long clockMs)
     {
-        var shape = tables.Binding[MessageKind.Command, command.Name].Stored.Find(once.Property)!;
+        var property = once.Ids.Property;
+        var shape = tables.Binding[MessageKind.Command, command.Name].Stored.Find(property)!;
         if (shape.Since > command.Revision
-            || !StoredJson.Parse(command.Json).TryGetProperty(once.Property, out var value)
+            || !StoredJson.Parse(command.Json).TryGetProperty(property, out var value)
             || value.ValueKind == JsonValueKind.Null)
             return null;
         if (IsEmpty(value))
             throw new CommandFailedException(
-                $"the key {once.Property} is empty, or a part of it is. Give each request its own, or null")
+                $"the key {property} is empty, or a part of it is. Give each request its own, or null")
             {
                 Kind = FailureDetails.Invalid,
             };
-        var name = new CompactWriter().Byte(ByKey).Text(command.Name).Text(once.Property).Number(shape.Since);
+        var first = once.Ids.Continues is [_, ..] old ? tables.Catalog.Root.Find(old) : null;
+        var name = new CompactWriter().Byte(ByKey)
+            .Text(first?.Name[TableSchema.GroupOf(first).Length..] ?? command.Name)
+            .Text(property).Number((first?.Find(property) ?? shape).Since);
         var limit = name.Written.Length + TableLimits.KeyBytes;
         return name.Key(value, shape).Written.Length <= limit
             ? new(tables, Row.Key(TableHead.Receipts, name.Written), value.GetRawText(), command, clockMs, once.KeepMs)
-            : throw new CommandFailedException($"the key {once.Property} has more than {TableLimits.KeyBytes} bytes")
+            {
+                IsContinued = first is not null,
+            }
+            : throw new CommandFailedException($"the key {property} has more than {TableLimits.KeyBytes} bytes")
             {
                 Kind = FailureDetails.Invalid,
             };
@@ -113,37 +124,41 @@ internal sealed class Receipts(
     /// <summary>The reply to the command that has used this key, or null if none has.</summary>
     /// <param name="bytes">Reads and writes as this release does.</param>
     /// <param name="type">The type of the reply in this release.</param>
+    /// <param name="own">The shapes of this release.</param>
+    /// <param name="caller">The reply that the caller expects if it is another, or null.</param>
     /// <exception cref="CommandFailedException">That reply is not one to this command.</exception>
-    public ReadOnlyMemory<byte>? FirstReply(TypedBytes bytes, Type type)
+    public ReadOnlyMemory<byte>? FirstReply(TypedBytes bytes, Type type, RequestShapes own, Shape? caller)
     {
         if (!Exists())
             return null;
         var from = new CompactReader(_old!.Value);
         from.Number();                          // its end
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
-        var problem = !IsRepetitionOf(json, revision) ? "with other values"
-            : Misreading(bytes.ReadUnlessRenamed(reply, type)) is { } why
-                ? $"but this release cannot read its reply: {why}"
-            : null;
-        if (problem is not null)
-            throw new CommandFailedException(
-                $"the command '{command.Name}' was already applied for the key {keyText}, {problem}")
+        var (hash, stored) = (from.Complete ? 0 : from.Number(), new StoredReply(tables, revision));
+        var hasShapes = hash != 0 && command.SenderHash != 0;
+        if (!IsRepetitionOf(json, revision))
+            throw Reused(IsContinued ? "with other values, or as the command that it replaces" : "with other values");
+        if ((stored.Misfit(caller ?? own.Reply, hash == 0 ? own.Reply : stored.ShapeOf(hash))
+            ?? (hasShapes ? null : stored.Misreading(bytes, reply, type))) is { } why)
+            throw Reused($"but this release cannot read its reply: {why}");
+
+        // Without shapes, the caller's release may have edited the default of a property that the stored reply lacks.
+        return !hasShapes && bytes.Read(reply, type).Value is { } known
+            ? bytes.WriteJson(known, type, Purpose.Answer)
+            : reply;
+
+        CommandFailedException Reused(string problem) =>
+            new($"the command '{command.Name}' was already applied for the key {keyText}, {problem}")
             {
                 Kind = FailureDetails.OfLibrary(FailureCodes.ReusedId),
             };
-        // The caller's release may have edited the default of a property that the stored reply lacks.
-        return bytes.Read(reply, type).Value is { } known ? bytes.WriteJson(known, type, Purpose.Answer) : reply;
-
-        string? Misreading(Decoded read) => read.IsNull ? null : read.Value is null ? read.Problem
-            : new StoredReply(tables.Binding, revision).Misreading(
-                StoredJson.Parse(TypedBytes.JsonIn(reply)),
-                StoredJson.Parse(TypedBytes.JsonIn(bytes.WriteJson(read.Value, type, Purpose.Answer))));
     }
 
     /// <summary>Stores the receipt, after <see cref="Exists"/> has found none that holds.</summary>
     /// <param name="reply">The reply.</param>
     /// <param name="asHash">Whether all nodes can compare a command with a hash.</param>
-    public void Keep(ReadOnlyMemory<byte> reply, bool asHash = false)
+    /// <param name="shapes">Those of the command, or null if it has no reply.</param>
+    public void Keep(ReadOnlyMemory<byte> reply, bool asHash = false, RequestShapes? shapes = null)
     {
         if (_old is not null)
             tables.Rows.Put(SecondRow(EndOf(_old)));
@@ -151,6 +166,8 @@ internal sealed class Receipts(
         tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written), FormerRow.Of(null));
         var revision = Math.Min(command.Revision, tables.Catalog.Revision);
         value.Number(revision).Blob(asHash ? HashAt(revision) : command.Json.Span).Blob(reply.Span);
+        if (shapes is not null)
+            value.Number(StoredReply.Register(tables, shapes));
         tables.Rows.Put(key.With(value.Written), FormerRow.Of(_old));
     }
 
@@ -179,8 +196,12 @@ internal sealed class Receipts(
 
     private Row SecondRow(long endMs) => Row.Key(TableHead.Receipts, (byte[])[.. EndingAt(endMs), .. key.Name.Span]);
 
-    private byte[] HashAt(long revision) =>
-        CommandHash.Of(command, tables.Binding[MessageKind.Command, command.Name].Stored, revision, key.Name.Span);
+    /// <summary>
+    /// Two commands that share their keys never repeat each other, because their replies may differ in unit.
+    /// </summary>
+    private byte[] HashAt(long revision) => CommandHash.Of(
+        command, tables.Binding[MessageKind.Command, command.Name].Stored, revision,
+        IsContinued ? new CompactWriter().Raw(key.Name.Span).Text(command.Name).Written.Span : key.Name.Span);
 
     /// <summary>Both get the catalog's values for what they lack, so an added property is no difference.</summary>
     private bool IsRepetitionOf(ReadOnlyMemory<byte> first, long revision)

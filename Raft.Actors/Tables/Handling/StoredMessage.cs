@@ -9,6 +9,12 @@ namespace Raft.Actors.Machines;
 internal readonly record struct StoredMessage(
     string Name, ReadOnlyMemory<byte> Json = default, long Revision = StoredJson.Present)
 {
+    /// <summary>The <see cref="RequestShapes.Hash"/> of its sender, or 0 from version 0.8.0 and in a timer.</summary>
+    public long SenderHash { get; init; }
+
+    /// <summary>The sender's shape of the reply, if this node has asked for it. A revision of 0 announces it.</summary>
+    public ReadOnlyMemory<byte> SenderReply { get; init; }
+
     /// <summary>Returns null if the bytes are no such frame.</summary>
     public static StoredMessage? Read(ReadOnlyMemory<byte> frame)
     {
@@ -17,9 +23,14 @@ internal readonly record struct StoredMessage(
         var outer = new CompactReader(frame[TypedBytes.JsonStart.Length..]);
         outer.Blob();
         var inner = new CompactReader(outer.Blob());
-        inner.Number();
-        var message = new StoredMessage(name, inner.Blob(), inner.Complete ? StoredJson.Present : inner.Number());
-        return inner.Complete && message.Revision > 0 ? message : null;
+        var (hash, json, revision) =
+            (inner.Number(), inner.Blob(), inner.Complete ? StoredJson.Present : inner.Number());
+        var message = new StoredMessage(name, json, revision > 0 ? revision : StoredJson.Present)
+        {
+            SenderHash = hash,
+            SenderReply = revision == 0 ? inner.Blob() : default,
+        };
+        return inner.Complete ? message : null;
     }
 
     public ReadOnlyMemory<byte> Write()

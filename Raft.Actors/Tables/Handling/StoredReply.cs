@@ -2,18 +2,64 @@ using System.Text.Json;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>
-/// Checks that the reply in a receipt still means what it meant. Replies may change freely, so the catalog does not
-/// describe them. They often contain rows, though, so a property counts as changed if any stored one of its name is.
-/// </summary>
-/// <param name="binding">The catalog and this release.</param>
+/// <summary>Checks that the reply in a receipt still means what it meant.</summary>
+/// <param name="tables">The transaction.</param>
 /// <param name="revision">The catalog's revision when the reply was stored.</param>
-internal sealed class StoredReply(CatalogBinding binding, long revision)
+internal sealed class StoredReply(TableTransaction tables, long revision)
 {
-    /// <summary>Says what this release would get wrong, or returns null.</summary>
+    private CatalogBinding Binding => tables.Binding;
+
+    private HashSet<string> Edited => field ??= [.. EditedIn(Binding.Catalog.Root, Binding.Schema.Root)];
+
+    private HashSet<string> Added => field ??=
+        [.. Binding.Catalog.Root.Flatten().Where(part => part.Since > revision).Select(part => part.Name)];
+
+    /// <summary>Stores the shape of a reply once, and returns the hash that its receipts have.</summary>
+    public static long Register(TableTransaction tables, RequestShapes shapes)
+    {
+        var hash = RequestShapes.ReplyHashIn(shapes.Hash);
+        if (!tables.Before.ReplyShapes.Contains(hash))
+            tables.Rows.Put(MetaRows.Key(MetaKind.ReplyShape, hash).With(shapes.Reply.WriteTo(new()).Written));
+        return hash;
+    }
+
+    public Shape ShapeOf(long hash)
+    {
+        var from = new CompactReader(tables.Rows.Find(MetaRows.Key(MetaKind.ReplyShape, hash))?.Value ?? default);
+        return Shape.Read(ref from);
+    }
+
+    /// <summary>Why a caller would misread a reply of a shape, or null.</summary>
+    public string? Misfit(Shape caller, Shape stored)
+    {
+        // A property that was added later still had its default.
+        var properties =
+            from table in Binding.Catalog.Tables
+            let shape = Binding.Catalog.Root.Find(table.Name)!
+            from part in shape.Flatten()
+            select (part, part.Since > Math.Max(revision, shape.Since));
+        return ReplyFit.Misfit(caller, stored, new(properties)) ?? ReplyFit.Pairs(caller, stored, "")
+            .Where(two => two is { One: not null, Other: not null } && IsReused(two.One.Name))
+            .Select(two => $"its {two.One!.Name} has been dropped since").FirstOrDefault();
+    }
+
+    /// <summary>
+    /// The same where the receipt or the caller is from version 0.8.0, and has no shape. Replies often contain rows, so
+    /// a property counts as changed if any stored one of its name is.
+    /// </summary>
+    public string? Misreading(TypedBytes bytes, ReadOnlyMemory<byte> reply, Type type) =>
+        bytes.ReadUnlessRenamed(reply, type) switch
+        {
+            { IsNull: true } => null,
+            { Value: { } read } => Misreading(
+                StoredJson.Parse(TypedBytes.JsonIn(reply)),
+                StoredJson.Parse(TypedBytes.JsonIn(bytes.WriteJson(read, type, Purpose.Answer)))),
+            var unread => unread.Problem,
+        };
+
     /// <param name="stored">The first reply.</param>
     /// <param name="seen">The same, after this release has read and written it.</param>
-    public string? Misreading(JsonElement stored, JsonElement seen)
+    private string? Misreading(JsonElement stored, JsonElement seen)
     {
         if (stored.ValueKind == JsonValueKind.Array && seen.ValueKind == JsonValueKind.Array)
             return First(stored.EnumerateArray().Zip(seen.EnumerateArray(), Misreading));
@@ -21,17 +67,11 @@ internal sealed class StoredReply(CatalogBinding binding, long revision)
             return null;
         return First(seen.EnumerateObject().Select(own => stored.TryGetProperty(own.Name, out var first) switch
         {
-            true when IsReused(own.Name) => $"its {own.Name} has been dropped since",
             true => Misreading(first, own.Value),
             false when Edited.Contains(own.Name) => $"it lacks {own.Name}, whose default has been edited",
             false => null,
         }));
     }
-
-    private HashSet<string> Edited => field ??= [.. EditedIn(binding.Catalog.Root, binding.Schema.Root)];
-
-    private HashSet<string> Added => field ??=
-        [.. binding.Catalog.Root.Flatten().Where(part => part.Since > revision).Select(part => part.Name)];
 
     private static string? First(IEnumerable<string?> problems) => problems.FirstOrDefault(one => one is not null);
 
@@ -40,7 +80,7 @@ internal sealed class StoredReply(CatalogBinding binding, long revision)
                 own.Kind == ShapeKind.Collection ? stored.Parts[at] : stored.Find(part.Name, part.IsChoice), part))
             .Concat(stored.Default == own.Default ? [] : [own.Name]);
 
-    private bool IsReused(string name) => revision < binding.Catalog.ActivatedAt && Added.Contains(name)
-        && binding.Catalog.Steps.Any(
+    private bool IsReused(string name) => revision < Binding.Catalog.ActivatedAt && Added.Contains(name)
+        && Binding.Catalog.Steps.Any(
             step => step.Kind == StepKind.Drop && step.Path.EndsWith($".{name}", StringComparison.Ordinal));
 }

@@ -4,11 +4,11 @@ namespace Raft.Actors.Machines;
 /// Runs the user's handlers in a <see cref="TableTransaction"/>, and reads their messages by the catalog.
 /// </summary>
 /// <param name="release">What the constructor has declared.</param>
-/// <param name="schema">The same as data.</param>
 /// <param name="applied">Returns the applied catalog, for code outside a transaction.</param>
-internal sealed class TableHandlers(TableRelease release, TableSchema schema, Func<CatalogBinding> applied)
+internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> applied)
     : HandlerHost(release.Handlers), IStoredMessages
 {
+    private readonly CallerShapes _callers = new();
     private volatile EntryStep _step = new(PendingWork.Empty);
     private AppliedRows? _rows;
 
@@ -23,17 +23,6 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
     public override IFeedStep Shown => _rows ??= new(applied(), release);
 
     private TypedBytes Bytes => Handlers.Bytes;
-
-    /// <summary>The records that rows can contain.</summary>
-    private HashSet<Type> RowRecords => field ??=
-    [
-        .. schema.Stages.SelectMany(stage => stage.Root.Parts).Where(part => TableSchema.GroupOf(part).Length == 0)
-            .SelectMany(RecordsIn),
-    ];
-
-    /// <summary>The names in the catalog of the messages that can contain such a record.</summary>
-    private HashSet<string> WithRows => field ??=
-        [.. schema.Root.Parts.Where(part => RecordsIn(part).Any(RowRecords.Contains)).Select(part => part.Name)];
 
     private TableTransaction? Current => TableScope.TablesOf(Handlers);
 
@@ -87,16 +76,22 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         using var scope = new TableScope(Handlers, tables, PendingWork.Empty, null);
 
         // A query may have changed so much that the catalog's shape does not fit it.
-        var (known, problem) = Read(MessageKind.Query, query, handler.Type) is { Value: not null } complete
-            ? complete
-            : Bytes.Read(query, handler.Type);
+        var complete = Read(MessageKind.Query, query, handler.Type);
+        var (known, problem) = complete.Value is not null ? complete : Bytes.Read(query, handler.Type);
         if (known is null)
             return TypedBytes.Refusal(problem);
         try
         {
+            var (message, own) = (StoredMessage.Read(query) ?? new(""), handler.ShapesIn(release.Format));
+            if (complete.Value is not null && Foreign(tables, MessageKind.Query, message, own)?.Chosen is { } chosen)
+                throw tables.Fail(StoredJson.Unknown(chosen));
+            var caller = _callers.Expected(tables, message, own);
             var reply = Bytes.WriteJson(handler.Run(known), handler.Reply, Purpose.Answer);
             tables.ThrowIfFailed();
-            return UnseenValues.Mark(reply, tables.Unseen);
+            CallerShapes.Check(tables, caller, own);
+            return message.SenderHash == 0 && tables.HasMetHidden
+                ? UnseenValues.Mark(reply, [.. tables.Hidden.Names])
+                : reply;
         }
         catch
         {
@@ -115,7 +110,7 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
 
     public ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written)
     {
-        Current?.Writes(release.ShapeOf(message.GetType()));
+        Current?.Writes(release.ShapeOf(message.GetType()), null, message);
         if (Current is not { } tables)
             return written;
         return (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write();
@@ -129,18 +124,19 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         var tables = scope.Tables;
         var handler = Handlers.OfCommand(message.Name)
             ?? throw tables.Fail(StoredJson.Unknown($"the command '{message.Name}'"));
+        var own = handler.ShapesIn(release.Format);
+        var caller = _callers.Expected(tables, message, own);
         var receipt = release.OnceKeys.TryGetValue(message.Name, out var once)
             ? Readable(tables, () => Receipts.For(tables, message, once, scope.Context.ClockMs))
             : null;
-        if (receipt?.FirstReply(Bytes, handler.Reply) is { } first)
+        if (receipt?.FirstReply(Bytes, handler.Reply, own, caller) is { } first)
             return first;
         var command = Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type));
         if (cause == EntryCause.Timer)
             tables.Inherits(ValueFaults.In(release.Format, command, handler.Type, message.Json.Span));
-        var shapes = tables.Binding[MessageKind.Command, message.Name];
-        var foreign = shapes.KnowsAll && !WithRows.Contains(shapes.Own.Name)
-            ? null
-            : Readable(tables, () => ForeignCommand.Of(message, shapes, RowRecords));
+        var foreign = Foreign(tables, MessageKind.Command, message, own);
+        if (cause == EntryCause.Client && foreign?.Chosen is { } chosen)
+            throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -151,12 +147,15 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
         if (cause == EntryCause.Client)
         {
             foreign?.Check(tables, before, release.Migrations);
-            var hasRecord = tables.Unseen is not null && TypedBytes.JsonIn(written).Span.Contains((byte)':');
-            if (hasRecord && AwaitsHandover())
-                throw tables.Fail(StoredJson.Unknown($"the property {tables.Unseen!.Min} of a row"));
+            CallerShapes.Check(tables, caller, own);
+            // A sender with version 0.8.0 may expect the hidden value in any record of the reply.
+            if (message.SenderHash == 0 && tables.HasMetHidden
+                && own.Reply.Flatten().Any(part => part is { Kind: ShapeKind.Record, Parts.IsEmpty: false })
+                && AwaitsHandover())
+                throw tables.Fail(StoredJson.Unknown($"the property {tables.Hidden.Met.Min} of a row"));
         }
 
-        receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true });
+        receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true }, own);
         return written;
     }
 
@@ -168,8 +167,15 @@ internal sealed class TableHandlers(TableRelease release, TableSchema schema, Fu
             OnRan?.Invoke(name, usedShare);
     }
 
-    private static IEnumerable<Type> RecordsIn(Shape shape) =>
-        shape.Flatten().Where(part => part.Kind is ShapeKind.Record or ShapeKind.Subclass).Select(part => part.Source!);
+    private static ForeignCommand? Foreign(
+        TableTransaction tables, MessageKind kind, StoredMessage message, RequestShapes own) =>
+        own.HasRequestOf(message.SenderHash)
+            || tables.Binding[kind, message.Name] is { KnowsAll: true, HasDefaults: false }
+            ? null
+            : Compare(tables, message, tables.Binding[kind, message.Name]);
+
+    private static ForeignCommand? Compare(TableTransaction tables, StoredMessage message, ShapePair shapes) =>
+        Readable(tables, () => ForeignCommand.Of(message, shapes, tables.Binding.Schema));
 
     private static T Readable<T>(TableTransaction tables, Func<T> read)
     {

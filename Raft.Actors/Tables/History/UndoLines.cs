@@ -37,7 +37,7 @@ internal sealed class UndoLines(ShardHistory shard, StoredTables tables)
             History = Correction.HistoryOf(shard.Record),
             Receipt = step.Receipt,
             Version = tables.Catalog.CompleteVersion,
-            Note = Correction.NoteOf(step),
+            Note = Correction.NoteOf($"{step}"),
         };
     }
 

@@ -13,9 +13,6 @@ namespace Raft.Actors.Machines;
 internal sealed record UndoStep(
     long Position, long UtcMs, string Name, ImmutableArray<LoggedRow> Rows, ImmutableArray<string> Work)
 {
-    /// <summary>What follows the name in its text.</summary>
-    public const string AtPosition = " at position ";
-
     /// <summary>Why it cannot be taken back, or null.</summary>
     public string? Obstacle { get; init; }
 
@@ -29,7 +26,7 @@ internal sealed record UndoStep(
     public ReadOnlyMemory<byte> Receipt { get; init; }
 
     public override string ToString() =>
-        $"{Name}{AtPosition}{Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
+        $"{Name}{Correction.AtPosition}{Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
 
     public static UndoStep Read(ReadOnlyMemory<byte> bytes)
     {

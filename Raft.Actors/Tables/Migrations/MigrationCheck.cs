@@ -3,10 +3,10 @@ namespace Raft.Actors.Machines;
 /// <summary>What must hold before a migration replaces stored tables, apart from what holds for each row.</summary>
 internal static class MigrationCheck
 {
-    /// <summary>Why the switch of a version would lose stored values, or null.</summary>
+    /// <summary>Why the switch of the migrations up to a version would lose stored values, or null.</summary>
     public static string? Obstacle(DeclaredMigrations declared, CatalogBinding binding, int version)
     {
-        var (catalog, migrations) = (binding.Catalog, declared.Of(version).ToList());
+        var (catalog, migrations) = (binding.Catalog, declared.Pending(binding.Catalog, version).ToList());
         var dropped = binding.Schema.Steps
             .Where(step => step.Kind == StepKind.Drop && step.Version > catalog.Version && step.Version <= version)
             .Select(step => step.Path).ToHashSet();
@@ -20,7 +20,7 @@ internal static class MigrationCheck
                         : "");
         }
 
-        return declared.TargetsOf(version).Select(target => target.Name)
+        return migrations.SelectMany(one => one.Targets).Select(target => target.Name)
             .Except(migrations.Select(one => one.Source.Name)).Except(dropped)
             .FirstOrDefault(name => catalog.Root.Find(name) is not null) is { } stored
             ? $"the table {stored} is stored already, and the migration would replace it. To keep its rows, copy them "
@@ -28,12 +28,12 @@ internal static class MigrationCheck
             : null;
     }
 
-    /// <summary>About the bytes that the new tables of the pending migrations up to a version need.</summary>
+    /// <summary>About the bytes that the new tables up to a version need, unless their copy has begun.</summary>
     public static long BytesOfCopies(TableRelease release, TableTransaction tables, int version)
     {
         const int RowBytes = 32, EntryBytes = 48;
-        return (from migration in release.Migrations.All
-                where migration.Version > tables.Catalog.Version && migration.Version <= version
+        return (from migration in release.Migrations.Pending(tables.Catalog, version)
+                where tables.PhaseOf(migration.Version) is MigrationPhase.Declared or MigrationPhase.Failed
                     && tables.Catalog.Root.Find(migration.Source.Name) is not null
                 let size = tables.SizeOf(tables.Binding[migration.Source.Name].Stored)
                 let overhead = migration.Targets.Sum(table => RowBytes + (EntryBytes * table.Indexes.Count))

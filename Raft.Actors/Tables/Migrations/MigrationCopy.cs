@@ -3,54 +3,64 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The leader's work on a running copy, within one entry. The old tables stay authoritative until the switch, so the
-/// copy can be thrown away and begun again at any time.
+/// The leader's work on a copy, within one entry: it leads from one <see cref="MigrationPhase"/> to the next.
 /// </summary>
 internal sealed class MigrationCopy(TableRelease release, TableTransaction tables, TableJob job)
 {
-    private HiddenTables Hidden => release.Migrations.HiddenAt(job.Version, job.Place!);
+    private DeclaredMigrations Migrations => release.Migrations;
 
-    private Migration Current => release.Migrations.Of(job.Version).First(one => one.Source.Name == job.Subject);
+    private IEnumerable<Migration> All => Migrations.Pending(tables.Catalog, job.Version);
 
-    /// <summary>The running copy, or null.</summary>
+    private Migration Current => All.First(one => one.Source.Name == job.Subject);
+
+    private HiddenTables Hidden => field ??= Migrations.HiddenAt(tables.Catalog, job.Version, job.Place!);
+
+    /// <summary>The present copy, or null.</summary>
     public static MigrationCopy? In(TableRelease release, TableTransaction tables) =>
-        TableJob.RunningStep(tables.Jobs) is { Kind: JobKind.Copy } job ? new(release, tables, job) : null;
+        TableJob.CopyIn(tables.Jobs) is { } job ? new(release, tables, job) : null;
 
-    /// <summary>The job that copies the rows of a migration's source.</summary>
-    public static TableJob JobOf(Migration migration, TableTransaction tables) => new(
-        JobKind.Copy, tables.Binding[migration.Source.Name].Stored.Id, migration.Source.Name, migration.Version);
-
-    /// <summary>Begins the copy with this build, unless it has. This comes first in each entry.</summary>
-    public void Adopt()
+    /// <summary>Begins to copy the migrations up to a version, in the place of any other copy.</summary>
+    public static void Begin(TableRelease release, TableTransaction tables, int version)
     {
-        var (migrations, catalog) = (release.Migrations, tables.Catalog);
-        if (job.Place?.Build == migrations.Build)
-            return;
-        var (place, reserved) = migrations.Reserve(catalog, job.Version);
-        var first = JobOf(migrations.Of(job.Version).First(), tables) with
-        {
-            Place = place,
-            RetryMs = job.AwaitsFill ? TableJob.Never : 0,
-        };
-        tables.SetJobs([.. tables.Jobs.Select(one => ReferenceEquals(one, job) ? first : one), .. Discard()]);
-        tables.SetCatalog(reserved);
+        var job = new TableJob(JobKind.Copy, 0, "", version) { Phase = MigrationPhase.Copying };
+        In(release, tables)?.Discard(null);
+        tables.SetJobs([job, .. tables.Jobs]);
+        new MigrationCopy(release, tables, job).Restart();
     }
 
-    /// <summary>Returns the function that copies one row of the present source.</summary>
+    /// <summary>Ends the copy of another build, whose functions may differ. This comes first in each entry.</summary>
+    public void Adopt()
+    {
+        if (job.Place?.Build == Migrations.Build)
+            return;
+        if (job.Phase == MigrationPhase.Activated)
+            Restart();
+        else
+            Discard(null);
+    }
+
+    /// <summary>Returns the function that copies and checks one row of the present source.</summary>
     public Action<Row> Copier()
     {
-        var (migration, hidden) = (Current, Hidden);
-        var obstacle = MigrationCheck.Obstacle(release.Migrations, tables.Binding, job.Version);
-        tables.Survey = tables.Surveys?.Invoke(migration);
+        var (migration, isActivated) = (Current, job.Phase == MigrationPhase.Activated);
+        var obstacle = isActivated ? MigrationCheck.Obstacle(Migrations, tables.Binding, job.Version) : null;
+
+        // Version 0.8.0 had no way to name what is discarded.
+        var discards = isActivated ? null : new DiscardCheck(migration);
         return row =>
         {
             if (obstacle is not null)
                 throw new CommandFailedException(obstacle);
-            tables.Survey?.Old(row);
+            var old = migration.Source.RowIn(tables, row);
             if (migration.Converter is not { } converter)
-                RunFunction(migration, hidden, row);
-            else
-                Store(migration, row, converter.ConvertTwice(migration.Source.RowIn(tables, row)));
+            {
+                RunFunction(migration, migration.Source.KeyIn(tables, row), old, discards);
+                return;
+            }
+
+            var next = converter.ConvertTwice(old);
+            discards?.Compare(migration.Source.JsonOf(old), converter.OldForm(next));
+            Store(migration, row, next);
         };
     }
 
@@ -62,9 +72,9 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     public void Follow(long otherBytes)
     {
         var changed = new List<(Migration Migration, Row Row, bool IsMissed)>();
-        foreach (var migration in release.Migrations.Of(job.Version))
+        foreach (var migration in job.Phase == MigrationPhase.Failed ? [] : All)
         {
-            var (prefix, isCurrent) = (tables.Binding[migration.Source.Name].Stored.Prefix, migration == Current);
+            var (prefix, isCurrent) = (PrefixOf(migration), migration.Source.Name == job.Subject);
             changed.AddRange(
                 from row in tables.Rows.Changes.Between(
                     Row.Key(TableHead.Data, prefix), Row.Key(TableHead.Data, KeyBytes.After(prefix), -1), false)
@@ -90,59 +100,56 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         catch (CommandFailedException) when (tables.Rows.Changes.Bytes + otherBytes > tables.MaxResultBytes)
         {
             throw tables.Postpone(
-                $"the command must wait until the migration of version {job.Version} is complete, because its rows in "
+                $"the command must wait until the migration of version {job.Version} has switched, because its rows in "
                 + "both forms would be larger than raft.max-command-size");
         }
     }
 
-    /// <summary>The present source is copied, and its job is gone: goes on to the next one, or switches.</summary>
-    public void Advance()
+    /// <summary>The present source is done: goes on to the next one, or ends the copy.</summary>
+    /// <param name="done">The job after its last step.</param>
+    public void Advance(TableJob done)
     {
-        if (release.Migrations.Of(job.Version).SkipWhile(one => one != Current).Skip(1).FirstOrDefault() is { } next)
-        {
-            tables.SetJobs([JobOf(next, tables) with { Place = job.Place }, .. tables.Jobs]);
-            return;
-        }
+        var next = All.SkipWhile(one => one.Source.Name != job.Subject).Skip(1).FirstOrDefault();
+        if (next is not null && done.Problems.Length < CopyReport.MaxRows)
+            tables.SetJob(job, At(next) with { Place = job.Place, Problems = done.Problems });
+        else if (!done.Problems.IsEmpty)
+            Discard(done with { Phase = MigrationPhase.Failed, Place = job.Place! with { Tables = 0, Indexes = 0 } });
+        else if (job.Phase == MigrationPhase.Activated)
+            Switch(tables.Catalog);
+        else
+            tables.SetJob(job, done with { Phase = MigrationPhase.Ready });
+    }
 
-        tables.SetCatalog(release.Migrations.Switch(tables.Catalog, job.Version, job.Place!), hasBuiltIndexes: true);
+    /// <summary>Replaces the old tables by the complete copy.</summary>
+    /// <param name="activated">The catalog with the steps of the version.</param>
+    public void Switch(TableCatalog activated)
+    {
+        FunctionPrints.Record(tables, All);
+        tables.SetJob(job, null);
+        tables.SetCatalog(Migrations.Switch(activated, job.Version, job.Place!), hasBuiltIndexes: true);
     }
 
     private static bool HasUniqueIndex(Migration migration) =>
         migration.Targets[0].Indexes.Any(one => one.Index.IsUnique);
 
-    /// <summary>Stores or removes the converted row that has the key of an old one.</summary>
-    private void Store(Migration migration, Row source, object? row)
+    private byte[] PrefixOf(Migration migration) => tables.Binding[migration.Source.Name].Stored.Prefix;
+
+    /// <summary>The job at the first row of a source.</summary>
+    private TableJob At(Migration migration) =>
+        new(JobKind.Copy, tables.Binding[migration.Source.Name].Stored.Id, migration.Source.Name, job.Version)
+        {
+            Phase = job.Phase,
+        };
+
+    private void Restart()
     {
-        var (target, prefix) = (migration.Targets[0], tables.Binding[migration.Source.Name].Stored.Prefix);
-        var table = Hidden[target.Name];
-        var key = Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. source.Name.Span[prefix.Length..]]);
-        var old = tables.Rows.Find(key);
-        if (row is not null)
-            target.Store(tables, table, key, TableRow.Of(source).Key, old, row);
-        else if (old is not null)
-            tables.Replace(table, key, old, null);
+        var (place, reserved) = Migrations.Reserve(tables.Catalog, job.Version);
+        Discard(At(All.First()) with { Place = place, RetryMs = job.AwaitsFill ? TableJob.Never : 0 });
+        tables.SetCatalog(reserved);
     }
 
-    private void RunFunction(Migration migration, HiddenTables hidden, Row row)
-    {
-        using var scope = new TableScope(release.Handlers, tables, PendingWork.Empty, null);
-        tables.Copying = new(job.Version, hidden, migration.Targets);
-        try
-        {
-            migration.Copy!(migration.Source.KeyIn(tables, row), migration.Source.RowIn(tables, row));
-        }
-        catch (Exception broken)
-        {
-            throw tables.Fail(new($"its migration threw {broken.GetType().Name}: {broken.Message}"));
-        }
-        finally
-        {
-            tables.Copying = null;
-        }
-    }
-
-    /// <summary>The jobs that erase what an earlier build has copied.</summary>
-    private List<TableJob> Discard()
+    /// <summary>Has the hidden tables erased, and puts another job in the place of this one, or none.</summary>
+    private void Discard(TableJob? next)
     {
         var erasures = new List<TableJob>();
         for (var at = 0; job.Place is { } old && at < old.Tables + old.Indexes; at++)
@@ -153,16 +160,70 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
                 tables.Rows.Put(MetaRows.Key(MetaKind.Size, old.FirstId + at));
         }
 
-        return erasures;
+        tables.SetJob(job, next);
+        tables.SetJobs([.. tables.Jobs, .. erasures]);
     }
-}
 
-/// <summary>One call of the function of a migration without <c>back</c>, which sees the hidden tables.</summary>
-/// <param name="Version">The version of the migration.</param>
-/// <param name="Hidden">All new tables of that version.</param>
-/// <param name="Targets">Those that the function may change.</param>
-internal sealed record CopyCall(int Version, HiddenTables Hidden, TableAccess[] Targets)
-{
-    /// <summary>The rows that the function has looked at, and so cannot replace by accident.</summary>
-    public SortedSet<Row> Seen { get; } = new(Row.Order);
+    /// <summary>Stores or removes the converted row that has the key of an old one.</summary>
+    private void Store(Migration migration, Row source, object? row)
+    {
+        var (target, prefix) = (migration.Targets[0], PrefixOf(migration));
+        var table = Hidden[target.Name];
+        var key = Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. source.Name.Span[prefix.Length..]]);
+        var old = tables.Rows.Find(key);
+        if (row is not null)
+            target.Store(tables, table, key, TableRow.Of(source).Key, old, row);
+        else if (old is not null)
+            tables.Replace(table, key, old, null);
+    }
+
+    private void RunFunction(Migration migration, object key, object old, DiscardCheck? discards)
+    {
+        var before = tables.Rows.Changes.Copy();
+        var written = Call(tables, migration, key, old);
+        discards?.Trace(migration.Source.JsonOf(old), written, HasEffect);
+
+        bool? HasEffect(byte[] json)
+        {
+            if (release.Format.Read("", json, migration.Source.RowType).Value is not { } other)
+                return null;
+            (var after, tables.Rows.Changes) = (tables.Rows.Changes, before.Copy());
+            try
+            {
+                return !Call(tables.Aside(), migration, key, other).Select(TextOf)
+                    .SequenceEqual(written.Select(TextOf));
+            }
+            catch (CommandFailedException)
+            {
+                return true;
+            }
+            finally
+            {
+                tables.Rows.Changes = after;
+            }
+        }
+
+        static (string, string) TextOf((BoundTable Table, TableRow Row) one) =>
+            (one.Table.Stored.Name, Convert.ToBase64String(one.Row.Write().Span));
+    }
+
+    private List<(BoundTable Table, TableRow Row)> Call(
+        TableTransaction within, Migration migration, object key, object row)
+    {
+        using var scope = new TableScope(release.Handlers, within, PendingWork.Empty, null);
+        within.Copying = new(migration.Version, Hidden, Array.ConvertAll(migration.Targets, table => table.Name));
+        try
+        {
+            migration.Copy!(key, row);
+            return within.Copying.Written;
+        }
+        catch (Exception broken)
+        {
+            throw within.Fail(new($"its migration threw {broken.GetType().Name}: {broken.Message}"));
+        }
+        finally
+        {
+            within.Copying = null;
+        }
+    }
 }

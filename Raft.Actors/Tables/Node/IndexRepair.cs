@@ -4,9 +4,6 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>An entry of an index whose row is missing or has other values, in the state at a position.</summary>
-internal sealed record WrongEntry(TableIndex Index, long Position);
-
 /// <summary>
 /// Has an index built again in which a request has met a wrong entry. A leader with a wrong row leaves such an entry on
 /// all nodes. But the fault can also be this node's own, and then the new index would miss a row. So the members first

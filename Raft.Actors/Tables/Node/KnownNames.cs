@@ -17,8 +17,6 @@ internal sealed class KnownNames
     /// <summary>Beyond this a report has only the sum, which still shows whether two releases know the same.</summary>
     private const int MaxLacking = 256;
 
-    private static readonly string Queries = TableSchema.NameOf(MessageKind.Query, "");
-
     private readonly HashSet<ulong> _names;
 
     private KnownNames(IEnumerable<ulong> names) => Sum = FieldHash.Sum(_names = [.. names], name => name);
@@ -66,7 +64,7 @@ internal sealed class KnownNames
     // Nodes of other versions compare these hashes, so they never change.
     private static IEnumerable<ulong> Below(Shape shape, FieldHash path, Func<ulong, bool> isKnown) =>
         from part in shape.Parts.Index()
-        where !part.Item.Name.StartsWith(Queries, StringComparison.Ordinal)
+        where !TableSchema.IsOfQuery(part.Item.Name)
         let own = shape.Kind == ShapeKind.Collection
             ? path.And((long)part.Index)
             : path.And(part.Item.Name).And(part.Item.IsChoice)

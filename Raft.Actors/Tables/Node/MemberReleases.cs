@@ -23,13 +23,20 @@ internal sealed class MemberReleases(INodeState node, TableEngine tables)
         }
     }
 
-    /// <summary>The report of these names.</summary>
+    /// <summary>See <see cref="CatalogReplies.RankOf"/>.</summary>
+    public int OwnRank => RankIn(OwnReport.Span)!.Value;
+
+    /// <summary>The report of these names. The rank follows in three bytes, which version 0.8.0 passes over.</summary>
     public ReadOnlyMemory<byte> OwnReport
     {
         get
         {
             if (tables.Binding.Catalog.Root is var catalog && !ReferenceEquals(catalog, _ownReport.Catalog))
-                _ownReport = (catalog, Own.ReportFor(catalog));
+            {
+                var rank = CatalogReplies.RankOf(catalog, tables.Schema.Replies);
+                _ownReport = (catalog, [.. Own.ReportFor(catalog), (byte)(rank >> 16), (byte)(rank >> 8), (byte)rank]);
+            }
+
             return _ownReport.Bytes;
         }
     }
@@ -64,6 +71,12 @@ internal sealed class MemberReleases(INodeState node, TableEngine tables)
             (heard.Names, heard.ReadWith) = (sum == Own.Sum ? Own : KnownNames.Read(report, catalog), catalog);
         return heard.Names;
     }
+
+    /// <summary>The rank of a member's replies; null if it has not said so.</summary>
+    public int? RankOf(NodeId member) => RankIn(Of(member)?.Report);
+
+    private static int? RankIn(ReadOnlySpan<byte> report) =>
+        report.Length % sizeof(uint) == 3 ? (report[^3] << 16) | (report[^2] << 8) | report[^1] : null;
 
     private Heard? Of(NodeId member) => _term == node.Ledger.Term ? _members.GetValueOrDefault(member) : null;
 

@@ -78,10 +78,16 @@ internal sealed class ReleaseHandover(INodeState node, MemberReleases releases)
     }
 
     /// <inheritdoc cref="Replica.KnowsAsMuch"/>
-    public bool KnowsAsMuch(NodeId member) => releases.NamesOf(member)?.Includes(releases.Own) == true;
+    public bool KnowsAsMuch(NodeId member) => Compare(member) >= 0;
 
-    private bool KnowsMore(NodeId member) =>
-        KnowsAsMuch(member) && releases.NamesOf(member)!.Count > releases.Own.Count;
+    private bool KnowsMore(NodeId member) => Compare(member) > 0;
+
+    /// <summary>
+    /// Replies decide only between releases with the same stored names. Null if the member lacks one.
+    /// </summary>
+    private int? Compare(NodeId member) => releases.NamesOf(member) is not { } names || !names.Includes(releases.Own)
+        ? null
+        : names.Count > releases.Own.Count ? 1 : releases.RankOf(member)?.CompareTo(releases.OwnRank) ?? 0;
 
     private bool HasPriority(NodeId peer) =>
         node.Ledger.Configuration is var members && members.Voters.Contains(peer) && members.Members[peer].Priority > 0;

@@ -10,7 +10,7 @@ namespace Raft.Actors.Machines;
 /// and promotions away from incompatible releases, admits activations, and proposes the background work.
 /// </summary>
 /// <param name="node">The node.</param>
-/// <param name="thread">Runs dry runs in the background.</param>
+/// <param name="thread">Reads rows in the background.</param>
 /// <param name="tables">Its state machine.</param>
 /// <param name="images">Knows its free disk space.</param>
 /// <param name="observer">Gets the warnings about the release.</param>
@@ -43,7 +43,7 @@ internal sealed class TableWatch(
 
     public Blockers Blockers => !HasCatalog ? Blockers.None
         : tables.Fit == TableFit.Incompatible ? Blockers.Incompatible
-        : tables.Fit == TableFit.Undeclared ? Blockers.Undeclared
+        : tables.Fit == TableFit.Undeclared || Migrations.IsStarting ? Blockers.Undeclared
         : Blockers.None;
 
     public IEnumerable<Symptom> Symptoms =>
@@ -55,7 +55,9 @@ internal sealed class TableWatch(
 
     public Shortage Shortage => _room.Shortage;
 
-    private TrialWatch Trials => field ??= new(node, thread, tables, _room);
+    private MigrationWatch Migrations => field ??= new(node, thread, tables, _room, submit);
+
+    private Func<bool> IsRolledOut => field ??= () => NotUpgraded() is [];
 
     private IndexRepair Indexes => field ??= new(node, thread, tables, _audit, submit);
 
@@ -85,19 +87,12 @@ internal sealed class TableWatch(
                 || TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _))
             && NotUpgraded() is [_, ..] others)
             return RefuseDuringRollout(others, order.Version);
-        return order.Version > 0 && _room.RefusalOfActivation(order.Version) is { } full
-            ? new CommandAnswer.StateFull(full)
-            : null;
+        return order.Version > 0 ? Migrations.Refuse(order) : Migrations.RefusePaused(command);
     }
 
-    public ReadAnswer.Value Versions(ReadOnlyMemory<byte> query)
-    {
-        var trial = TrialRequest.Read(query) is { } asked ? Trials.Ask(asked)
-            : Trials.Progress is { } progress ? new(progress, [], [])
-            : null;
-        var versions = tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash };
-        return new((versions with { Trial = trial }).Write(), node.Applier.Position);
-    }
+    public ReadAnswer.Value Versions() => new(
+        (tables.Versions with { NotUpgraded = NotUpgraded(), StepsHash = tables.StepsHash }).Write(),
+        node.Applier.Position);
 
     public StartTransfer? TurnEnded()
     {
@@ -114,8 +109,13 @@ internal sealed class TableWatch(
         if (!_hasWarnedOfFacts && (_hasWarnedOfFacts = tables.Binding.HasTooManyFacts))
             observer.Warns(CatalogFacts.TooMany, null);
         if (tables.Fit == TableFit.Undeclared)
+        {
             Declare();
-        else if (node.ActingLeader is { } leader && node.Now >= _choreAt
+            return null;
+        }
+
+        Migrations.TurnEnded(IsRolledOut);
+        if (node.ActingLeader is { } leader && node.Now >= _choreAt
             && (_room.WhyPaused is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
         {
             // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.

@@ -15,10 +15,10 @@ internal sealed class RowTransaction(
     /// <summary>Its own changes. Assign an earlier copy to undo the later ones.</summary>
     public RowChanges Changes { get; set; } = new();
 
-    /// <summary>Writes or deletes a row. The object must be new, because this sets its former row.</summary>
+    /// <summary>Writes or deletes a row.</summary>
     /// <param name="row">The row.</param>
     /// <param name="present">What has its key now, if the caller knows that. It saves a read.</param>
-    public void Put(Row row, FormerRow present = default) => row.Former = Changes.Put(row)?.Former ?? present;
+    public void Put(Row row, FormerRow present = default) => Changes.Put(row.Over(present), inherits: true);
 
     /// <summary>Deletes a row that has just been read.</summary>
     public void Delete(Row row) => Put(Row.Key(row.Table, row.Name, row.Number), FormerRow.Of(row));
@@ -26,10 +26,10 @@ internal sealed class RowTransaction(
     /// <summary>Reads what the rows of a result replace, as far as that is not known yet.</summary>
     public void FindFormer(Row[] rows)
     {
-        foreach (var row in rows)
+        foreach (ref var row in rows.AsSpan())
         {
             if (!row.Former.IsKnown)
-                row.Former = FormerRow.Of(unapplied?.Find(row) ?? applied.Find(row));
+                row = row.Over(FormerRow.Of(unapplied?.Find(row) ?? applied.Find(row)));
         }
     }
 

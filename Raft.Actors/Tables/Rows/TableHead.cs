@@ -101,6 +101,14 @@ internal enum MetaKind : byte
 
     /// <summary>The position of the last result that has confirmed the facts.</summary>
     FactsConfirmed = 9,
+
+    /// <summary>
+    /// See <see cref="FunctionPrints"/>. Version 0.8.0 keeps this row and the next, and ignores them.
+    /// </summary>
+    Function = 10,
+
+    /// <summary>The shape of the replies in receipts whose hash is the row's number.</summary>
+    ReplyShape = 11,
 }
 
 /// <summary>The keys of <see cref="TableHead.Meta"/>.</summary>

@@ -76,7 +76,7 @@ internal sealed record TableResult(
 
             result.Rows[at] = isDeleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
             if ((kind & HasFormer) != 0)
-                result.Rows[at].Former = FormerRow.Read(ref from);
+                result.Rows[at] = result.Rows[at].Over(FormerRow.Read(ref from));
         }
 
         if (!from.Complete)

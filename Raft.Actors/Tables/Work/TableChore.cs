@@ -19,14 +19,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         if (tables.HasSafeDefaults && tables.Jobs.FirstOrDefault(one => one.IsAbandoned) is { } abandoned)
             tables.Rebuild(tables.Catalog.Indexes.First(index => index.Id == abandoned.Id));
         else if (TableJob.Next(tables.Jobs, clockMs, mayGrow) is { } job)
-        {
-            var next = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
-            tables.SetJobs(tables.Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
-            if (next is null && job.Kind == JobKind.Copy)
-                new MigrationCopy(release, tables, job).Advance();
-            if (next is null && job.IsStep)
-                NoteCompleteVersion(tables);
-        }
+            Advance(job);
 
         Receipts.RemoveExpired(tables.Rows, clockMs, 2 * StepBytes);
         tables.CheckSize();
@@ -36,13 +29,47 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     public static void NoteCompleteVersion(TableTransaction tables)
     {
         var catalog = tables.Catalog;
-        var complete = TableJob.RunningStep(tables.Jobs)?.Version - 1 ?? catalog.Version;
+        var complete = TableJob.CopyIn(tables.Jobs) is { Phase: MigrationPhase.Activated } copy
+            ? copy.Version - 1
+            : catalog.Version;
         if (complete != catalog.CompleteVersion)
             tables.SetCatalog(catalog.Next(catalog.Root, catalog.Indexes) with { CompleteVersion = complete });
     }
 
-    /// <summary>Returns the job after the step, or null if it is complete.</summary>
-    private TableJob? Step(TableJob job)
+    /// <summary>
+    /// A copy goes on behind a row that fails, so that it can name several. Any other job waits at that row.
+    /// </summary>
+    private (TableJob Next, bool HasEnded) Failing(TableJob job, Row row, string reason)
+    {
+        var problem = EntryRules.Short($"at {TableRow.Of(row).KeyText}, {reason}");
+        if (job.Phase != MigrationPhase.Copying)
+        {
+            var retryMs = job.Kind == JobKind.Build ? TableJob.Never : clockMs + RetryMs;
+            return (job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, End = default }, false);
+        }
+
+        var subject = $"The migration of {job.Subject} fails ";
+        job = job with { Problems = job.Problems.Add(subject + problem), Cursor = row.Name };
+        return (job, job.Problems.Length == CopyReport.MaxRows
+            || job.Problems.Count(one => one.StartsWith(subject, StringComparison.Ordinal)) == MaxProblems);
+    }
+
+    private void Advance(TableJob job)
+    {
+        var (next, hasEnded) = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
+        if (!hasEnded)
+            tables.SetJob(job, next);
+        else if (job.Kind != JobKind.Copy)
+            tables.SetJob(job, next.Problems.IsEmpty ? null : next with { RetryMs = TableJob.Never });
+        else
+        {
+            new MigrationCopy(release, tables, job).Advance(next);
+            NoteCompleteVersion(tables);
+        }
+    }
+
+    /// <summary>Returns the job after the step, and whether it has passed its last row.</summary>
+    private (TableJob Next, bool HasEnded) Step(TableJob job)
     {
         var (stored, prefix, handle) = PlanOf(job);
         if (job is { Kind: JobKind.Build, Problems.IsEmpty: true } && tables.HasSafeDefaults)
@@ -54,7 +81,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor).TakeWhile(row => !job.EndsBefore(row)))
         {
             if (done == tables.RowsOfAChore || (done > 0 && Math.Max(read, tables.Rows.Changes.Bytes) > StepBytes))
-                return job;
+                return (job, false);
             var savepoint = tables.Rows.Changes.Copy();
             try
             {
@@ -67,18 +94,14 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
             {
                 // After other rows, a limit of the step may be the cause. The next step begins with this one.
                 tables.RollBack(savepoint);
-                var problem = EntryRules.Short($"at {TableRow.Of(row).KeyText}, {broken.Message}");
-                var retryMs = job.Kind == JobKind.Build ? TableJob.Never : clockMs + RetryMs;
-                return done > 0
-                    ? job
-                    : job with { Problems = job.Problems.Add(problem), RetryMs = retryMs, End = default };
+                return done > 0 ? (job, false) : Failing(job, row, broken.Message);
             }
 
             job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };
             (done, read) = (done + 1, read + row.Value.Length);
         }
 
-        return job.Problems.IsEmpty ? null : job with { RetryMs = TableJob.Never };
+        return (job, true);
     }
 
     /// <summary>The rows that a job passes, and what it does with each. That returns a violation, or null.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 
 namespace Raft.Actors.Machines;
@@ -26,7 +25,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         var request = TableMessages.ReadRequest(proposal);
         if (request is (TableRequestKind.Declare, var schema))
             return Declare(schema);
-        tables.SetCatalog(tables.Binding.WithOwnFacts);
+        SetDeclared(tables.Binding.WithOwnFacts);
         tables.Binding.CheckFits();
         HotReload.Check(Schema);
         UnfinishedFills.End(tables);
@@ -66,8 +65,23 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         if (tables.Binding.Fit == TableFit.Fits
             && new CatalogBinding(next, tables.Binding.Release).Mismatch is { } lockedOut)
             throw new CommandFailedException($"this release would lock out that of the leader, for which {lockedOut}");
-        tables.SetCatalog(next);
+        SetDeclared(next);
         return "a release declares its tables";
+    }
+
+    /// <summary>A new group begins behind its migrations, as if it had run their functions.</summary>
+    private void SetDeclared(TableCatalog next)
+    {
+        if (Catalog.Revision == 0)
+            FunctionPrints.Record(tables, release.Migrations.All.Where(one => next.HasSwitched(one.Version)));
+        tables.SetCatalog(next);
+    }
+
+    private string Activate(ActivationRequest order)
+    {
+        var activation = new TableActivation(release, tables, order.Version);
+        Reply = new CompactWriter().Number(activation.Check()).Written;
+        return order.IsRehearsal ? activation.Prepare() : activation.Switch();
     }
 
     private TableIndex IndexOf(ReadOnlyMemory<byte> bytes)
@@ -91,47 +105,5 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             throw new CommandFailedException($"the index {index.Name} is being built already");
         tables.Rebuild(index);
         return $"the index {index.Name} is built again";
-    }
-
-    private string Activate(ActivationRequest order)
-    {
-        if (order.Version > Schema.Newest)
-            throw TableFailure.NeedsUpgrade($"the leader's release has no step of version {order.Version}");
-        ImmutableArray<TableStep> steps =
-            [.. Schema.Steps.Where(step => step.Version > Catalog.Version && step.Version <= order.Version)];
-        RefusePendingMessages(steps);
-        UnfinishedFills.Check(tables, steps);
-        var migrated = steps.Where(step => step.Kind == StepKind.Migrate).ToList();
-        foreach (var version in migrated.Select(step => step.Version).Distinct())
-        {
-            if (MigrationCheck.Obstacle(release.Migrations, tables.Binding, version) is { } obstacle)
-                throw new CommandFailedException(obstacle);
-        }
-
-        if (order.IsRehearsal || steps.IsEmpty)
-            return $"version {order.Version} is checked";
-
-        tables.SetCatalog(Catalog.Activate(order.Version, steps));
-        UnfinishedFills.Forget(tables, steps.Where(step => step.Kind == StepKind.Drop).Select(step => step.Path));
-        var copies = migrated.DistinctBy(step => step.Version)
-            .Select(step => MigrationCopy.JobOf(release.Migrations.Of(step.Version).First(), tables));
-        var erasures = Catalog.Tables.Where(table => table.Revision == Catalog.Revision)
-            .Select(table => new TableJob(JobKind.EraseValues, table.Id, table.Name));
-        tables.SetJobs([.. tables.Jobs, .. copies, .. erasures]);
-        TableChore.NoteCompleteVersion(tables);
-        return $"version {order.Version} is activated";
-    }
-
-    /// <summary>No release could ever run a timer or an effect whose type is dropped.</summary>
-    private void RefusePendingMessages(ImmutableArray<TableStep> steps)
-    {
-        var (work, dropped) = (tables.Before.Work, steps.Select(step => step.Path).ToHashSet());
-        if (!Catalog.Root.Parts.Any(part => dropped.Contains(part.Name) && TableSchema.GroupOf(part).Length > 0))
-            return;
-        var pending = work.Timers.Concat(work.UtcTimers)
-            .Select(timer => TableSchema.NameOf(MessageKind.Command, TypedBytes.NameIn(timer.Command)!))
-            .Concat(work.Effects.Select(effect => TableSchema.NameOf(MessageKind.Effect, effect.Kind)));
-        if (pending.FirstOrDefault(dropped.Contains) is { } name)
-            throw new CommandFailedException($"'{name}' cannot be dropped while timers or effects of it are pending");
     }
 }

@@ -7,7 +7,7 @@ namespace Raft.Actors.Machines;
 /// What a running handler sees and changes. It belongs to the handler's thread, so no other code reaches the state, and
 /// a handler that throws leaves nothing behind. Each kind of state machine adds its data in a subclass.
 /// </summary>
-internal class HandlerScope : CommandInputs, IDisposable
+internal class HandlerScope : ValueScope, IDisposable
 {
     /// <summary>Why a command did not get the time of day.</summary>
     public const string NoTime = "there is no time of day now, because no majority confirms the leader's clock. Try "
@@ -25,15 +25,6 @@ internal class HandlerScope : CommandInputs, IDisposable
     public HandlerScope(Handlers machine, PendingWork work, CommandContext? context) =>
         (_machine, PendingWork, _context, Current) = (machine, work, context, this);
 
-    /// <summary>Whether this thread runs the handler of a query.</summary>
-    public static bool IsInQuery => Current is HandlerScope { IsQuery: true };
-
-    /// <summary>The scope of the command that this thread runs, if its outcome is still open; or null.</summary>
-    public static HandlerScope? Undecided =>
-        Current is HandlerScope { _context: not null, IsReplay: false } scope ? scope : null;
-
-    public bool IsQuery { get; init; }
-
     /// <summary>Whether the command is in the log, so that no check of the library may refuse it.</summary>
     public bool IsReplay { get; init; }
 
@@ -49,6 +40,8 @@ internal class HandlerScope : CommandInputs, IDisposable
 
     /// <summary>Why the command must fail, such as a missing time of day, whatever its handler catches.</summary>
     public Exception? Missing { get; private set; }
+
+    protected override bool IsUndecided => _context is not null && !IsReplay;
 
     /// <summary>The scope of a machine's handler that runs on this thread, or null.</summary>
     public static HandlerScope? Find(Handlers machine) =>
@@ -73,8 +66,7 @@ internal class HandlerScope : CommandInputs, IDisposable
     /// <summary>The handler has started or ended one timer or effect.</summary>
     public virtual void Change(PendingWork work) => PendingWork = work;
 
-    /// <summary>Fails the command when its handler ends. The handler goes on, as it would in a replay.</summary>
-    public void Refuse(string reason) => Missing ??= new CommandFailedException(reason) { Kind = null };
+    public override void Refuse(string reason) => Missing ??= new CommandFailedException(reason) { Kind = null };
 
     /// <summary>A state in memory gets its values from commands, whose faults are refused on arrival.</summary>
     public virtual bool IsNew(ValueFault fault) => false;

@@ -3,7 +3,12 @@ using System.Runtime.CompilerServices;
 namespace Raft.Actors.Machines;
 
 /// <summary>The handler of a command or a query.</summary>
-internal sealed record RequestHandler(Type Type, Type Reply, Func<object, object?> Run, bool InBackground = false);
+internal sealed record RequestHandler(Type Type, Type Reply, Func<object, object?> Run, bool InBackground = false)
+{
+    private RequestShapes? _shapes;
+
+    public RequestShapes ShapesIn(JsonFormat format) => _shapes ??= RequestShapes.Of(format, Type, Reply);
+}
 
 /// <summary>The handler of an effect.</summary>
 internal sealed record EffectHandler(
@@ -155,7 +160,7 @@ internal sealed class Handlers
             : Bytes.DifferenceOnReading(message, written, handled)
                 ?? Bytes.FaultsOf(message, written).FirstOrDefault(fault => scope?.IsNew(fault) != false)?.Problem;
         if (problem is not null)
-            (HandlerScope.Undecided ?? throw new CommandFailedException(problem) { Kind = null }).Refuse(problem);
+            (ValueScope.Undecided ?? throw new CommandFailedException(problem) { Kind = null }).Refuse(problem);
         return Stored?.Keep(message, written) ?? written;
     }
 

@@ -19,14 +19,14 @@ internal sealed class ActivateVerb : ClientVerb
 
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
-        Description = "Only let the leader try it on all its data. Nothing changes, and no command waits",
+        Description = "Only try it on all data. Nothing switches, and you can still roll back",
     };
 
     public ActivateVerb()
         : base(
             "activate",
-            "Begin the migrations and drops of an application's tables, or let the new class of its RaftMachine take "
-                + "over. You cannot roll back afterwards.",
+            "Check and switch to the migrations and drops of an application's tables, or let the new class of its "
+                + "RaftMachine take over. You cannot roll back afterwards.",
             "raft activate 3 --nodes shop:8101/raft --group billing --dry-run",
             "raft activate 3 --nodes shop:8101/raft --group billing")
     {
@@ -64,17 +64,10 @@ internal sealed class ActivateVerb : ClientVerb
         var query = $"dryRun={(isDry ? "true" : "false")}{(Set is null ? "" : "&shards=all")}";
         var path = FormattableString.Invariant($"/v1/version/{version}/activate?{query}");
         var call = cluster.Write(HttpMethod.Post, path, null, null, cancel);
-        if (isDry)
-            await ShowProgress(line, call, cancel);
+        await ShowProgress(line, call, cancel);
         var answer = await call;
-        return Report(line, answer, output =>
-        {
-            var body = answer.Read(AdminJson.Bodies.VersionBody);
-            foreach (var warning in body.Warnings ?? [])
-                WriteError(line, $"warning: {TerminalText.Plain(warning)}");
-            output.WriteLine((!isDry ? "" : body.Warnings is null ? "The conversion works. " : "Nothing has failed. ")
-                + body.Summary);
-        });
+        return Report(line, answer, output => output.WriteLine(
+            (isDry ? "The conversion works. " : "") + answer.Read(AdminJson.Bodies.VersionBody).Summary));
     }
 
     private async Task ShowProgress(ParseResult line, Task call, CancellationToken cancel)

@@ -38,6 +38,7 @@ internal static class Faults
         ProblemCode.IndexFailed => TableFaults.Duplicate(ward),
         ProblemCode.TimersBlocked => TableFaults.BlockTimer(ward),
         ProblemCode.MigrationFailing => TableFaults.BreakMigration(ward),
+        ProblemCode.TablesPaused => TableFaults.Pause(ward),
         ProblemCode.FillFailing => TableFaults.LeaveFill(ward),
         ProblemCode.ConversionFails => ReleaseFaults.BreakConversion(ward),
         ProblemCode.Repairing => Damage(ward),

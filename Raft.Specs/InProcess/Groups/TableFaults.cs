@@ -32,8 +32,16 @@ internal static class TableFaults
         var users = new UserTables(ward, nodes: 1);
         users.Send(new UserTables.Put(1, "no domain"));
         users.Deploy(UserTables.Migrating, ward.Leader);
-        users.Call(client => client.Activate(2));
-        return new(ward.Leader, null, _ => users.Send(new UserTables.Put(1, "ana@example.org")));
+        Assert.Throws<CommandFailedException>(() => { _ = users.Call(client => client.Activate(2)); });
+        return new(ward.Leader, null, _ => users.Deploy(UserTables.First, ward.Leader));
+    }
+
+    public static Fault Pause(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1);
+        users.Send(new UserTables.Put(1, "ana@example.org"));
+        users.Deploy(UserTables.Rekeyed, ward.Leader);
+        return new(ward.Leader, null, _ => users.Call(client => client.Activate(2)));
     }
 
     public static Fault LeaveFill(Ward ward)

@@ -56,6 +56,9 @@ internal static class PlacedParcels
 
         public bool Migrates { get; set; }
 
+        /// <summary>A weight for which the migration throws, or null.</summary>
+        public int? FailsAt { get; set; }
+
         public bool HasDrop { get; set; }
 
         public bool HasSecondDrop { get; set; }
@@ -77,7 +80,7 @@ internal static class PlacedParcels
             if (release.HasIndex)
                 Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
             else if (release.Migrates)
-                DeclareMigration();
+                DeclareMigration(release.FailsAt);
             else if (release.Vat == 19)
                 Declare(weight => new TaxedParcel(weight), _ => 0);
             else if (release.Vat == 21)
@@ -96,12 +99,12 @@ internal static class PlacedParcels
             release.Engines.Add(Engine);
         }
 
-        private void DeclareMigration() => Migrate(
+        private void DeclareMigration(int? failsAt) => Migrate(
             2,
             Declare(
                 weight => new MetricParcel(weight / 1000m),
                 parcels => (int)parcels.Seek(parcel => parcel.Kilos).Sum(parcel => parcel.Value.Kilos * 1000)),
-            (Parcel old) => new MetricParcel(old.Weight / 1000m),
+            (Parcel old) => old.Weight == failsAt ? throw new FormatException() : new MetricParcel(old.Weight / 1000m),
             back: parcel => new Parcel((int)(parcel.Kilos * 1000)));
 
         private RaftTable<int, TRow> Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)

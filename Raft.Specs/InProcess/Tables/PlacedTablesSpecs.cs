@@ -68,14 +68,17 @@ public sealed class PlacedTablesSpecs
         await set.Start(0, 1, 2);
         await Write(0, 1);
         await set.Settled();
-        await Wait.For("all shards are activated", () => set.Raft("activate", "2"), done => done.Code == 0);
 
+        // The new index waits for the switch, so the copy begins by itself.
+        await Wait.For(
+            "the copy has begun", () => set.Raft("tables", "--group", "bank-1"),
+            listed => listed.Output.Contains("running", StringComparison.Ordinal));
         await GrowToFiveHosts(set, release, host => Write(host, 1));
         Assert.Matches(
             "(?s)bank-1:.*migration.*running.*bank-2:", (await set.Online(0, "tables", "--group", "bank")).Output);
         await Wait.For(
             "the status shows the migration", () => set.Raft("status"),
-            status => status.Error.Contains("is still running", StringComparison.Ordinal));
+            status => (status.Output + status.Error).Contains("raft activate 2", StringComparison.Ordinal));
         await set.Online(0, "backup", set.Backup);
         RaftCatalog.Verify(set.Backup, () => new Parcels(release));
         await AllAreRight();
@@ -89,20 +92,52 @@ public sealed class PlacedTablesSpecs
 
         async Task AllAreRight()
         {
-            await Wait.Until("all shards have switched", async () =>
-            {
-                release.Pace(256);
-                return (await ClientOf(0).Versions()).Oldest == 2;
-            });
+            await Wait.For("all shards have switched", Activate, done => done.Code == 0);
             Assert.All(
                 await Task.WhenAll(set.Accounts.Select(depot => ClientOf(4).Read(new Weigh(depot)))),
                 sum => Assert.Equal(Enumerable.Range(0, count).Sum(id => id % 97), sum));
+        }
+
+        Task<CliRun> Activate()
+        {
+            release.Pace(256);
+            return set.Raft("activate", "2");
         }
 
         async Task Write(int host, int rows)
         {
             await Task.WhenAll(set.Accounts.Select(depot => ClientOf(host).Send(new Add(depot, count, rows))));
             count += rows;
+        }
+    }
+
+    [Fact]
+    public async Task No_shard_switches_if_the_migration_fails_in_another()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        await Client().Send(new Add(set.Accounts[1], 1, 1));
+        (release.Migrates, release.FailsAt) = (true, 1);
+        await Restart();
+
+        var failed = await Assert.ThrowsAsync<CommandFailedException>(() => Client().Activate(2));
+
+        Assert.Matches("in bank-2, .*at -1,", failed.Message.ReplaceLineEndings(" "));
+        Assert.True(await Client().Versions() is { Active: 1, ActiveInSome: 0 });
+        release.Migrates = false;
+        await Restart();
+        Assert.Equal(2, await Client().Read(new Weigh(set.Accounts[1])));
+
+        IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+
+        async Task Restart()
+        {
+            await set.Stop(0, 1, 2);
+            await set.Start(0, 1, 2);
+            release.Pace(256);
+            await Write(set, 0);
+            await set.Settled();
         }
     }
 

@@ -96,7 +96,7 @@ public sealed class TableClusterSpecs : IDisposable
 
         var renamed = users.Get(client => client.TrySend(new RenamedQuote())).Outcome;
 
-        Assert.Contains("this release expects Charge", Assert.IsType<CommandAnswer.Unknown>(renamed).Reason);
+        Assert.Contains("the caller expects Charge", Assert.IsType<CommandAnswer.NeedsUpgrade>(renamed).Reason);
         Assert.Equal(1, users.Send(new PlainQuote()).Single().Net);
     }
 

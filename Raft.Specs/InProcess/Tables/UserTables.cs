@@ -28,6 +28,18 @@ internal sealed class UserTables
     public static OpenTables Migrating() => Release(Address.Of, (release, users) => release.Migrates(
         users, (User old) => Address.Of(old.Email), address => new User($"{address.Name}@{address.Domain}")));
 
+    public static OpenTables Rekeyed() => new(release =>
+    {
+        var users = release.Has<string, User>("users");
+        release.Copies(release.Had<int, User>("users"), [users], (key, user) => users.Set($"#{key}", user));
+        release.On((Put put) =>
+        {
+            users.Set($"#{put.Key}", new(put.Email));
+            return users.Count;
+        });
+        release.Answers((Show show) => $"{users.GetValueOrDefault($"#{show.Key}")}");
+    });
+
     public static OpenTables Release<TRow>(
         Func<string, TRow> create, Action<OpenTables, RaftTable<int, TRow>>? more = null)
         where TRow : notnull => new(release =>
@@ -84,7 +96,7 @@ internal sealed class UserTables
 
     public sealed record User(string Email);
 
-    public sealed record Address(string Name, [RaftIndex] string Domain)
+    public sealed record Address(string Name, string Domain)
     {
         public static Address Of(string email) => new(email.Split('@')[0], email.Split('@')[1]);
     }

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Raft.Specs.InProcess.Typed.Succession;
+using Raft.Specs.InProcess.Typed.Immutable.Succession;
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Specs.Processes.Browser;

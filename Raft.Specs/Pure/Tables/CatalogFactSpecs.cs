@@ -139,7 +139,7 @@ public sealed class CatalogFactSpecs : TableBench
     public void Facts_change_neither_the_bytes_of_the_catalog_nor_those_of_a_declaration()
     {
         Deploy<Mask>();
-        var before = Engine.Catalog.ToArray();
+        var before = CatalogReplies.Learn(Engine.Binding.Catalog, Engine.Schema.Replies).Write().ToArray();
 
         FinishChores();
 

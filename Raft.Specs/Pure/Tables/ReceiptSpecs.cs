@@ -54,10 +54,9 @@ public sealed class ReceiptSpecs : TableBench
     }
 
     [Fact]
-    public void A_reply_that_this_release_cannot_read_is_an_error_and_the_command_does_not_run_again()
+    public void A_caller_that_expects_another_type_gets_an_error_and_the_command_does_not_run_again()
     {
         Send(new Pay("a", 5));
-        Deploy(release => release.On((WordyPay _) => $"{++_runs}"));
 
         Assert.Contains("already applied for the key \"a\", but", Fails(() => Send(new WordyPay("a", 5))));
         Assert.Equal(1, _runs);

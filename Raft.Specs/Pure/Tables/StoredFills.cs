@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables;
 
-/// <summary>Writes what version 0.8.0 stores for a fill. <c>Released/</c> has the real data.</summary>
+/// <summary>Writes what version 0.8.0 stores for a fill or an activation. <c>Released/</c> has the real data.</summary>
 internal static class StoredFills
 {
     /// <summary>Activates a version with a fill for each path, behind the jobs that run.</summary>
@@ -10,6 +10,16 @@ internal static class StoredFills
         engine, context, version, paths, isFirst: false,
         engine.Binding.Catalog.Activate(
             version, [.. paths.Select(path => new TableStep(version, StepKind.Fill, path))]));
+
+    /// <summary>Activates a version whose migrations have not copied a row yet.</summary>
+    public static void ActivateCopy(TableEngine engine, CommandContext context, int version)
+    {
+        var (catalog, source) = (engine.Binding.Catalog, engine.Migrations.All.First().Source.Name);
+        var copy = new TableJob(JobKind.Copy, engine.Binding[source].Stored.Id, source, version);
+        Apply(
+            engine, context, [copy],
+            catalog.Activate(version, [.. engine.Schema.Steps.Where(step => step.Version > catalog.Version)]));
+    }
 
     /// <summary>Puts a fill before the migrations of the active version.</summary>
     public static void Precede(TableEngine engine, CommandContext context, string path) =>
@@ -29,11 +39,16 @@ internal static class StoredFills
         var running = TableJob.ReadAll(new RowTransaction(rows.View).Find(key)?.Value ?? default);
         var fills = paths.Select(
             path => new TableJob(kind, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
+        Apply(engine, context, isFirst ? [.. fills, .. running] : [.. running, .. fills], catalog);
+    }
+
+    private static void Apply(TableEngine engine, CommandContext context, TableJob[] jobs, TableCatalog catalog)
+    {
         var result = new TableResult(
-            new(EntryCause.Tick), rows.Head.Position, ResultOutcome.Committed, default,
+            new(EntryCause.Tick), engine.Disk.Rows.Head.Position, ResultOutcome.Committed, default,
             [
                 MetaRows.Key(MetaKind.Catalog).With(catalog.Write()),
-                key.With(TableJob.WriteAll(isFirst ? [.. fills, .. running] : [.. running, .. fills])),
+                MetaRows.Key(MetaKind.Jobs).With(TableJob.WriteAll([.. jobs])),
             ]);
         engine.Apply(context, result.Write());
     }

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
-using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Tables.Rows;
 
 namespace Raft.Specs.Pure.Tables;
@@ -53,6 +52,8 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Lacks(string path) => Unrelated(path);
 
+    public void Revives(string path) => Revive(path);
+
     public void Began(string path, object? value) => FirstDefault(path, value);
 
     public void Drops(string path, int version = 2) => Drop(version, path);
@@ -60,18 +61,21 @@ internal sealed class OpenTables : RaftTableMachine
     public void DropsWith<T>(string path, T meanwhile) => Drop(2, path, meanwhile);
 
     public void Migrates<TKey, TOld, TRow>(
-        RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back, int version = 2)
+        RaftTable<TKey, TRow> table, Func<TOld, TRow> convert, Func<TRow, TOld> back, int version = 2,
+        string[]? discards = null)
         where TKey : notnull
         where TOld : notnull
-        where TRow : notnull => Migrate(version, table, convert, back);
+        where TRow : notnull => Migrate(version, table, convert, back, discards);
 
     public RaftTable<TKey, TRow> Had<TKey, TRow>(string name = "items")
         where TKey : notnull
         where TRow : notnull => Former<TKey, TRow>(name);
 
-    public void Copies<TKey, TOld>(RaftTable<TKey, TOld> from, RaftTable[] into, Action<TKey, TOld> copy)
+    public void Copies<TKey, TOld>(
+        RaftTable<TKey, TOld> from, RaftTable[] into, Action<TKey, TOld> copy, string[]? discards = null,
+        int version = 2)
         where TKey : notnull
-        where TOld : notnull => Migrate(2, from, into, copy);
+        where TOld : notnull => Migrate(version, from, into, copy, discards);
 
     public void Follows(int version) => Succeeds(version);
 
@@ -105,6 +109,9 @@ public abstract class TableBench : ILeaderInputs
     /// <summary>The level of the log for receipts, and for the next deployment.</summary>
     public bool HasSafeDefaults { get; set; } = true;
 
+    /// <summary>Whether clients have this version, and not 0.8.0.</summary>
+    public bool SendsShapes { get; set; } = true;
+
     bool ILeaderInputs.Records => true;
 
     long ILeaderInputs.SpareBytes => long.MaxValue;
@@ -131,6 +138,12 @@ public abstract class TableBench : ILeaderInputs
     private protected static ReadOnlyMemory<byte> BytesOf(object message) =>
         Bytes.WriteJson(message, message.GetType(), Purpose.Command);
 
+    /// <summary>
+    /// The bytes that a client of this version sends, once a node has asked for the shape of the reply.
+    /// </summary>
+    private protected static ReadOnlyMemory<byte> WithShapes<TReply>(object message) =>
+        RequestShapes.Of(Bytes.Format!, message.GetType(), typeof(TReply)).Mark(BytesOf(message), describes: true);
+
     private protected static string Fails(Action request) => Outcome(request, isTemporary: false, needsUpgrade: false);
 
     private protected static string Waits(Action request) => Outcome(request, isTemporary: true, needsUpgrade: false);
@@ -146,6 +159,7 @@ public abstract class TableBench : ILeaderInputs
         ((IStateMachine)Machine).Restore(new MemoryStream(image));
         if (Engine.Fit == TableFit.Undeclared)
             Commit(Engine.Declaration);
+        CheckIndexes();
     }
 
     /// <summary>Deploys a release with the table <c>items</c>.</summary>
@@ -214,10 +228,10 @@ public abstract class TableBench : ILeaderInputs
     }
 
     private protected T Send<T>(IRaftCommand<T> command) =>
-        (T)Bytes.ReadAnswer(Commit(BytesOf(command)), typeof(T)).Value!;
+        (T)Bytes.ReadAnswer(Commit(SendsShapes ? WithShapes<T>(command) : BytesOf(command)), typeof(T)).Value!;
 
     private protected T Ask<T>(IRaftQuery<T> query) =>
-        Bytes.ReadAnswer(Engine.Query(BytesOf(query)), typeof(T)) is var read
+        Bytes.ReadAnswer(Engine.Query(SendsShapes ? WithShapes<T>(query) : BytesOf(query)), typeof(T)) is var read
         && read.Value is T reply ? reply : throw new CommandFailedException(read.Problem);
 
     private protected T Read<T>(Func<T> handler)
@@ -237,22 +251,44 @@ public abstract class TableBench : ILeaderInputs
     private protected void Request(TableRequestKind kind, string index = "") =>
         Commit(TableMessages.Request(kind, Encoding.UTF8.GetBytes(index)));
 
-    private protected void Activate(int version = 2) =>
+    /// <summary>Begins the copy of a version, as an activation and a dry run do first.</summary>
+    private protected void BeginCopy(int version = 2) =>
+        Commit(new ActivationRequest(version, IsRehearsal: true).Write());
+
+    private protected void Switch(int version = 2) =>
         Commit(new ActivationRequest(version, IsRehearsal: false).Write());
+
+    private protected void Activate(int version = 2)
+    {
+        Try(version);
+        Switch(version);
+    }
+
+    /// <summary>A dry run. Returns its failures.</summary>
+    private protected string[] Try(int version = 2)
+    {
+        BeginCopy(version);
+        while (Engine.Copy is { Grows: true, IsStuck: false })
+            Request(TableRequestKind.Chore);
+        return [.. Engine.Versions.Copy.Failures];
+    }
+
+    /// <summary>
+    /// Activates a version with its migrations before their copy, as a leader with version 0.8.0 does.
+    /// </summary>
+    private protected void ActivateFirst(int version = 2) => StoredFills.ActivateCopy(Engine, NextContext(), version);
+
+    private protected void CheckIndexes()
+    {
+        while (Engine.HasUncheckedIndexes)
+            Engine.CheckIndexes();
+    }
 
     /// <summary>Applies the activation of fills, as a leader with version 0.8.0 writes it.</summary>
     private protected void ActivateFills(int version, params string[] paths) =>
         StoredFills.Activate(Engine, NextContext(), version, paths);
 
     private protected void PutFillFirst(string path) => StoredFills.Precede(Engine, NextContext(), path);
-
-    private protected TrialReport Try(int version = 2)
-    {
-        var trial = Engine.TrialOf(version, MaxCommandBytes);
-        RowImage<TableHead>.Read(
-            new MemoryStream(Image()), image => _ = trial.Run(image.Head, image.Rows, null).Count());
-        return trial.Result;
-    }
 
     private protected void Tick() => Commit(new MachineEntry(EntryCause.Tick).Write());
 

@@ -24,9 +24,12 @@ public sealed class TableEditSpecs : TableBench
         Plain Take() => carts.Remove(1, out var cart) ? cart[0] : null!;
     }
 
-    [Fact]
-    public void A_repetition_gets_no_reply_with_an_edited_default_or_a_renamed_property()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_repetition_gets_no_reply_with_an_edited_default_or_a_renamed_property(bool sendsShapes)
     {
+        SendsShapes = sendsShapes;
         Deploy<Plain>((release, _) => release.On((Pay _) => new Plain(42)));
         Send(new Pay("a"));
         Deploy<Taxed>((release, _) => release.On((TaxedPay _) => new Taxed(0)));
@@ -37,9 +40,9 @@ public sealed class TableEditSpecs : TableBench
             release.On((RetaxedPay _) => new Retaxed(0));
             release.Began("items.Vat", 19);
         });
-        Assert.EndsWith("it lacks Vat, whose default has been edited", Fails(() => Send(new RetaxedPay("a"))));
+        Assert.EndsWith("expects Vat, which the reply lacks", Fails(() => Send(new RetaxedPay("a"))));
         Deploy<Taxed>((release, _) => release.On((SummedPay _) => new Summed()));
-        Assert.EndsWith("it has Net, and this release expects Sum", Fails(() => Send(new SummedPay("a"))));
+        Assert.EndsWith("expects Sum, and the reply has Net instead", Fails(() => Send(new SummedPay("a"))));
     }
 
     [Fact]

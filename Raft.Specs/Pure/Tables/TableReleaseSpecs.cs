@@ -97,13 +97,13 @@ public sealed class TableReleaseSpecs : TableBench
     }
 
     [Fact]
-    public void An_old_leader_runs_a_new_command_only_if_its_unknown_values_are_the_catalogs()
+    public void An_old_leader_runs_a_new_command_with_no_value_that_it_lacks_not_even_a_default()
     {
         Deploy(release => release.On((Place place) => place.Net));
         NeedsUpgrade(() => Send(new TaxedPlace(100)));
         Commit(new OpenTables(release => release.On((TaxedPlace place) => place.Vat)).Engine.Declaration);
 
-        Assert.Equal(100, Send(new TaxedPlace(100)));
+        Assert.Contains("command:place.Vat", NeedsUpgrade(() => Send(new TaxedPlace(100))));
         Assert.Contains("command:place.Vat", NeedsUpgrade(() => Send(new TaxedPlace(100, Vat: 7))));
     }
 
@@ -135,14 +135,14 @@ public sealed class TableReleaseSpecs : TableBench
     }
 
     [Fact]
-    public void A_query_can_change_in_any_way_and_an_old_node_ignores_only_a_default()
+    public void A_query_can_change_in_any_way_and_an_old_node_ignores_no_value()
     {
         Deploy(release => release.Answers((LimitedFind find) => find.Limit));
         Deploy(release => release.Answers((RetypedFind _) => 0));
         Assert.Equal(0, Ask(new RetypedFind("")));
         Deploy(release => release.Answers((Find find) => find.Net));
 
-        Assert.Equal(5, Ask(new LimitedFind(5)));
+        Fails(() => Ask(new LimitedFind(5)));
         Fails(() => Ask(new LimitedFind(5, Limit: 1)));
     }
 

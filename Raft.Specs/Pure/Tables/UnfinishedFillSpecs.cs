@@ -50,7 +50,7 @@ public sealed class UnfinishedFillSpecs : TableBench
         Assert.Contains("--accept-fill items.Note", Fails(() => Activate(3)));
 
         Request(TableRequestKind.AcceptFill, "items.Note");
-        Assert.Empty(Try(version: 3).Failures);
+        Assert.Empty(Try(version: 3));
         Activate(3);
         FinishChores();
 
@@ -63,7 +63,7 @@ public sealed class UnfinishedFillSpecs : TableBench
     public void A_migration_behind_it_waits_for_the_operator_whichever_build_leads()
     {
         Deploy<Line>((release, table) => Compute(release, table, version: 2));
-        Activate();
+        ActivateFirst();
         PutFillFirst("others.Note");
 
         Deploy<Line>((release, table) => Compute(release, table, version: 2));
@@ -130,7 +130,7 @@ public sealed class UnfinishedFillSpecs : TableBench
     public void A_migration_that_it_has_waited_for_keeps_its_line_beside_Succeeds()
     {
         Deploy<Line>((release, table) => Compute(release, table, version: 2));
-        Activate();
+        ActivateFirst();
         ActivateFills(3, "others.Note");
 
         DeployAfter(3);

@@ -60,6 +60,18 @@ public sealed class LayerSpecs
     [InlineData("Raft.Host")]
     public void Folders_have_no_cyclic_dependencies(string project) => Nothing(Cycles(UsesIn(project)));
 
+    [Theory]
+    [InlineData("Tables")]
+    [InlineData("Typed")]
+    public void Nor_have_those_inside_these_wings(string wing) => Nothing(Cycles(
+    [
+        .. from use in AllUsesIn("Raft.Actors")
+           where (use.From, use.To) == (wing, wing)
+           let inner = new Use(use.File["Raft.Actors/".Length..], use.Used["Raft.Actors/".Length..])
+           where inner.From != inner.To
+           select inner,
+    ]));
+
     [Fact]
     public void A_cycle_is_reported_with_a_file_for_each_step()
     {

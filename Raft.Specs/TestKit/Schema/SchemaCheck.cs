@@ -16,7 +16,12 @@ internal static class SchemaCheck
     {
         var schema = WithoutQueries(release.Schema);
         if (stored is [.., var last])
+        {
             Declare(last, schema);
+            AskForIds(last, schema);
+            RefuseOtherFunctions(last, release.Migrations);
+        }
+
         if (stored is [var oldest, ..] && oldest.Steps.FirstOrDefault(step =>
             step.Kind == StepKind.Migrate && step.Version <= oldest.Version && schema.Steps.Contains(step)) is { } used)
             throw new RaftCatalogException(
@@ -34,6 +39,11 @@ internal static class SchemaCheck
                 schema));
         }
 
+        stages[^1] = stages[^1] with
+        {
+            Steps = [.. stages[^1].Steps.Select(step => step with { Functions = PrintsOf(step, release.Migrations) })],
+        };
+
         // The file cannot know which commits are deployed together, and beside a new name a node would ask for it.
         return stages.SelectMany(stage => CatalogMerge.Unexplained(stage, schema)).FirstOrDefault() is { } lacking
             ? throw new RaftCatalogException(
@@ -47,11 +57,37 @@ internal static class SchemaCheck
     {
         Root = schema.Root with
         {
-            Parts = schema.Root.Parts.RemoveAll(
-                part => TableSchema.GroupOf(part) == TableSchema.NameOf(MessageKind.Query, "")),
+            Parts = schema.Root.Parts.RemoveAll(part => TableSchema.IsOfQuery(part.Name)),
         },
         Earlier = schema.Earlier is { } earlier ? WithoutQueries(earlier) : null,
     };
+
+    /// <summary>A node asks only if the two names look alike.</summary>
+    private static void AskForIds(TableCatalog catalog, TableSchema schema)
+    {
+        foreach (var own in schema.Ids)
+        {
+            if (own.Alike(catalog.Root, schema).FirstOrDefault() is { } stored)
+                throw new RaftCatalogException(
+                    CatalogAdvice.For([new CatalogDifference.MayContinue(own, stored)], catalog)!);
+        }
+    }
+
+    private static string PrintsOf(TableStep step, DeclaredMigrations migrations) => string.Concat(migrations.All
+        .Where(one => step.Kind == StepKind.Migrate && (one.Version, one.Source.Name) == (step.Version, step.Path))
+        .Select(FunctionPrints.Of));
+
+    private static void RefuseOtherFunctions(TableCatalog catalog, DeclaredMigrations migrations)
+    {
+        var edited = catalog.Steps.FirstOrDefault(step =>
+            step.Functions is [_, ..] && PrintsOf(step, migrations) is [_, ..] own && own != step.Functions);
+        if (edited is not null)
+            throw new RaftCatalogException(
+                $"The migration of {edited.Path} to version {edited.Version} has another function than before, which "
+                + $"would never run where that version is active. Write Succeeds({catalog.Version}), and give it the "
+                + "next version. If no group has activated it yet, or the function still does the same, delete "
+                + "\"functions\" from its line in the schema file, and accept the release again.");
+    }
 
     private static TableCatalog Declare(TableCatalog catalog, TableSchema schema)
     {
@@ -72,6 +108,10 @@ internal static class SchemaCheck
         var next = catalog.Activate(version, [.. schema.Steps.Where(step => step.Version == version)]);
         var (place, reserved) = migrations.Reserve(next, version);
         next = migrations.Switch(reserved, version, place);
-        return SchemaFile.At(version, next.Root, next.Indexes, next.Steps) with { PendingDrops = next.PendingDrops };
+        return SchemaFile.At(version, next.Root, next.Indexes, next.Steps) with
+        {
+            PendingDrops = next.PendingDrops,
+            Removals = next.Removals,
+        };
     }
 }

@@ -11,6 +11,7 @@ namespace Raft.Testing.Schema;
 internal static class SchemaFile
 {
     private const string Steps = "@version", Before = "@before", Absent = "absent", Index = "index";
+    private const string Removed = "@removed", Replies = "reply:";
 
     /// <summary>Each version has this many revisions, so that a name's revision shows when it was added.</summary>
     private const int Revisions = 1000;
@@ -58,6 +59,7 @@ internal static class SchemaFile
             [
                 ("path", SchemaLine.JsonOf(step.Path)),
                 .. step.Changes.IsEmpty ? [] : new[] { ("changes", SchemaLine.JsonOf(step.Changes)) },
+                .. step.Functions is "" ? [] : new[] { ("functions", SchemaLine.JsonOf(step.Functions)) },
             ],
             []));
         List<SchemaLine> lines = [new(Steps, $"{stages[^1].Version}", [], [.. steps]), .. LinesOf(stages[^1])];
@@ -87,6 +89,7 @@ internal static class SchemaFile
                 new TableStep(NumberIn(line), Enum.Parse<StepKind>(line.Name), line.Get("path", ""))
                 {
                     Changes = [.. line.Get<string[]>("changes", []).Where(change => change is [_, ..])],
+                    Functions = line.Get("functions", ""),
                 }).ToList();
             var (version, lines) = (NumberIn(head), all.Where(line => line.Name is not (Steps or Before)).ToList());
             List<TableCatalog> stages = [CatalogOf(version, lines, steps)];
@@ -112,11 +115,20 @@ internal static class SchemaFile
     [
         .. from part in catalog.Root.Parts.OrderBy(one => one.Name, StringComparer.Ordinal)
                .OrderBy(one => TableSchema.GroupOf(one).Length > 0)
-           let line = LineOf(part, part.Name, part.Since)
+           let line =
+               LineOf(part, part.Name.Replace(CatalogReplies.Prefix, Replies, StringComparison.Ordinal), part.Since)
            let indexes = catalog.Indexes.Where(index => index.Table == part.Name)
                .OrderBy(index => index.Name, StringComparer.Ordinal).Select(index => new SchemaLine(
                    Index, index.IsUnique ? "unique" : "plain", [("of", SchemaLine.JsonOf(index.Columns))], []))
            select line with { Below = [.. line.Below, .. indexes] },
+        .. catalog.Removals.IsEmpty ? [] : new SchemaLine[]
+        {
+            new(Removed, "names", [],
+            [
+                .. from path in catalog.Removals.Select(one => one.Path).Order(StringComparer.Ordinal)
+                   select new SchemaLine("removed", "name", [("path", SchemaLine.JsonOf(path))], []),
+            ]),
+        },
     ];
 
     private static SchemaLine LineOf(Shape shape, string name, long parentSince)
@@ -153,7 +165,17 @@ internal static class SchemaFile
 
     private static TableCatalog CatalogOf(int version, List<SchemaLine> lines, List<TableStep> steps)
     {
-        var root = TableCatalog.Empty.Root with { Parts = [.. lines.Select(line => ShapeOf(line, line.Name, 1))] };
+        var parts = lines.Where(line => line.Name != Removed).Select(line => ShapeOf(
+            line,
+            line.Name.StartsWith(Replies, StringComparison.Ordinal)
+                ? CatalogReplies.Prefix + line.Name[Replies.Length..]
+                : line.Name,
+            1));
+        var root = TableCatalog.Empty.Root with { Parts = [.. parts] };
+
+        // The file has seen the releases in their order, so no name comes back by a rollback.
+        var removals = lines.Where(line => line.Name == Removed).SelectMany(line => line.Below)
+            .Select(line => new Removal(line.Get("path", ""), Revision: 0));
         ImmutableArray<TableIndex> indexes =
         [
             .. from table in lines.Where(line => line.Type == Shape.Map)
@@ -161,7 +183,7 @@ internal static class SchemaFile
                select new TableIndex(table.Name, [.. line.Get<string[]>("of", [])], line.Type == "unique"),
         ];
         return new TableSchema(root, indexes, [], [], version, []).IsSound()
-            ? At(version, root, indexes, steps)
+            ? At(version, root, indexes, steps) with { Removals = [.. removals] }
             : throw new InvalidOperationException("a name occurs twice, or a line is missing");
     }
 

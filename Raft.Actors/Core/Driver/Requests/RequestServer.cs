@@ -67,7 +67,7 @@ internal sealed class RequestServer(
             : node.Comparison.Refusal;
         return refusal is not null ? new ReadAnswer.Unavailable(refusal)
             : rights != 0 && !node.Abilities.HasRights(rights) ? RightsChanged.Instance
-            : AsksForVersions(read) ? node.Results?.Versions(read.Query) ?? node.Succession!.Versions()
+            : AsksForVersions(read) ? node.Results?.Versions() ?? node.Succession!.Versions()
             : null;
     }
 

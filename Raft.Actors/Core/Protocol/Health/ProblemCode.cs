@@ -51,6 +51,7 @@ internal enum ProblemCode
     ConversionFails,
     IndexFailed,
     MigrationFailing,
+    TablesPaused,
     FillFailing,
     TimersBlocked,
     EffectsFailing,

@@ -165,8 +165,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "Correct those rows with a command or raft correct. Then run raft tables --rebuild-index, which names "
             + "any further ones. Or deploy a release without the index, and drop it.", null),
         ProblemCode.MigrationFailing => (
-            "The old table is whole. Deploy a corrected migration, and the copy begins again. If the migration has "
-            + "back, you can instead send a command that replaces or removes that row.", null),
+            "No table has changed, and you can roll back. Deploy a corrected migration, or correct those rows with the "
+            + "previous release. Then activate the version again.", null),
+        ProblemCode.TablesPaused => ("Finish the rollout, and run raft activate. Or roll back.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct that row, and the work continues.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending, and all later ones wait behind it. Deploy a release that knows its command, or "

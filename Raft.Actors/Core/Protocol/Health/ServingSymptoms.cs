@@ -82,7 +82,7 @@ internal static class ServingSymptoms
                     ? "The node has no data yet, and is catching up with its leader."
                     : "The node has no data yet.", null),
             _ when serving.Has(Blockers.Undeclared) => (
-                ProblemCode.Starting, "The catalog of the tables does not have this node's release yet.", null),
+                ProblemCode.Starting, "The node is still comparing its release with the tables.", null),
             _ => null,
         };
     }

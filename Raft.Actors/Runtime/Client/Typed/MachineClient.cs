@@ -182,7 +182,8 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         var own = await TypedCalls.JsonOf(route.Any(), cancel).ConfigureAwait(false);
         var hasTables =
             route.Any().Link?.Declared is not null || Machine.IsAssignableTo(typeof(IDurableStateMachine));
-        return _connection = new Connection(route, new TypedCalls(TypedBytes.ForStorable(json ?? own, hasTables)));
+        var calls = new TypedCalls(TypedBytes.ForStorable(json ?? own, hasTables)) { HasTables = hasTables };
+        return _connection = new Connection(route, calls);
     }
 
     private sealed record Connection(ClientRoute Route, TypedCalls Calls);

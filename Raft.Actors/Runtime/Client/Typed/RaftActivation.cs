@@ -27,6 +27,10 @@ public static class RaftActivation
     /// Converts the state and switches the group to the class of a version. You cannot roll back afterwards. Commands
     /// and timers wait during the conversion, for at most five minutes. If the version is active already, the call does
     /// nothing. With shards, the conversion is first tried on all of them, and then they switch one at a time.
+    /// <para>
+    /// With tables, no command waits: the call lasts until the migrations have copied and checked all rows, and then
+    /// switches. If you cancel it earlier, the copy goes on and nothing switches.
+    /// </para>
     /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="version">The version that the class has passed to <c>Succeeds</c>, or to its migrations.</param>
@@ -41,8 +45,8 @@ public static class RaftActivation
 
     /// <summary>
     /// Lets the leader convert its present state twice, compare the results and discard them. This changes nothing,
-    /// and no command waits. Only the leader needs the new release. With tables, it runs the migrations on a
-    /// scratch copy of all rows, and the exception names the rows that fail.
+    /// and no command waits. Only the leader needs the new release. With tables, it makes the copy that the
+    /// activation needs, and the exception names the rows that fail.
     /// </summary>
     /// <inheritdoc cref="Activate"/>
     public static Task RehearseActivation(

@@ -9,11 +9,16 @@ namespace Raft.Actors.Client;
 /// <param name="bytes">The formats of the machine.</param>
 internal sealed class TypedCalls(TypedBytes bytes)
 {
+    private static readonly ReadOnlyMemory<byte> Undescribed = TypedBytes.Refusal(RequestShapes.Undescribed);
+
     /// <summary>Whether a query may have a null that its types do not declare. A command never may.</summary>
     public bool AllowsNullInQueries { get; init; }
 
     /// <summary>Whether older nodes may need a query in Akka's format.</summary>
     public bool MovesFromAkka { get; init; }
+
+    /// <summary>Whether each request says which <see cref="RequestShapes"/> this release has.</summary>
+    public bool HasTables { get; init; }
 
     /// <summary>The JSON options of a node's state machine, when it has been created. Null without a node.</summary>
     public static async ValueTask<JsonSerializerOptions?> JsonOf(RaftClient client, CancellationToken cancel)
@@ -52,22 +57,33 @@ internal sealed class TypedCalls(TypedBytes bytes)
         if (TableDeclaration.IsDue(client)
             && await TableDeclaration.Send(client, timeout, cancel).ConfigureAwait(false) is { } refusal)
             return new(new ReadAnswer.Unavailable($"the catalog lacks this release: {refusal}"), default);
-        for (var asJson = bytes.HasJson; ; asJson = false)
+        var (asJson, describes) = (bytes.HasJson, false);
+        while (true)
         {
             if ((AllowsNullInQueries
                 ? bytes.TryWrite(query, declared, asJson, out var problem)
                 : bytes.TryWriteCommand(query, declared, asJson, out problem)) is not { } written)
                 return new(new ReadAnswer.Unavailable(problem) { FailureDetails = FailureDetails.Invalid }, default);
-            var outcome = await client.Read(options with { Query = written }, Left(client, timeout, begun), cancel)
+            var marked = HasTables ? ShapesOf<TReply>(declared).Mark(written, describes) : written;
+            var outcome = await client.Read(options with { Query = marked }, Left(client, timeout, begun), cancel)
                 .ConfigureAwait(false);
             if (outcome is not ReadAnswer.Value value)
                 return new(outcome, default);
             if (asJson && MovesFromAkka && TypedBytes.IsRefusal(value.Result))
+            {
+                asJson = false;
                 continue;
-            // Other processes are upgraded after the hosts, so for them the property is one that has been removed.
+            }
+
+            if (!describes && TypedBytes.IsRefusal(value.Result) && value.Result.Span.SequenceEqual(Undescribed.Span))
+            {
+                describes = true;
+                continue;
+            }
+
+            // A node with version 0.8.0 does not compare shapes, and only names the values that it could not see.
             var answer = TypedReadAnswer<TReply>.Of(outcome, bytes);
-            return client.Link?.Declared is not null
-                && UnseenValues.Problem(value.Result, answer.Value, typeof(TReply), bytes) is { } unseen
+            return HasTables && UnseenValues.Problem(value.Result, answer.Value, typeof(TReply), bytes) is { } unseen
                 ? new(new ReadAnswer.Unavailable(unseen), default)
                 : answer;
         }
@@ -86,11 +102,29 @@ internal sealed class TypedCalls(TypedBytes bytes)
             return Refused(changed);
         if (bytes.FaultsOf(command, written) is [var fault, ..])
             return Refused(fault.Problem);
+        if (HasTables)
+            return SendWithShapes<TReply>(client, written, ShapesOf<TReply>(declared), timeout, cancel);
         var sent = client.Submit(new ClientCommand(written), timeout, bytes, TypedAnswer<TReply>.Of, cancel);
         return bytes.HasAkkaForm(written) ? OrInAkkaForm(sent, client, command, declared, timeout, cancel) : sent;
 
         static Task<TypedAnswer<TReply>> Refused(string why) =>
             Task.FromResult(new TypedAnswer<TReply>(new CommandAnswer.Refused(why), default));
+    }
+
+    private RequestShapes ShapesOf<TReply>(Type request) => RequestShapes.Of(bytes.Format!, request, typeof(TReply));
+
+    private async Task<TypedAnswer<TReply>> SendWithShapes<TReply>(
+        RaftClient client, ReadOnlyMemory<byte> written, RequestShapes shapes, TimeSpan timeout,
+        CancellationToken cancel)
+    {
+        var begun = client.Time.GetTimestamp();
+        var answer = await Submit(describes: false, timeout).ConfigureAwait(false);
+        return answer.Outcome is CommandAnswer.NeedsUpgrade { Reason: RequestShapes.Undescribed }
+            ? await Submit(describes: true, Left(client, timeout, begun)).ConfigureAwait(false)
+            : answer;
+
+        Task<TypedAnswer<TReply>> Submit(bool describes, TimeSpan limit) => client.Submit(
+            new ClientCommand(shapes.Mark(written, describes)), limit, bytes, TypedAnswer<TReply>.Of, cancel);
     }
 
     private async Task<TypedAnswer<TReply>> DeclareAndSend<TReply>(

@@ -8,7 +8,7 @@ namespace Raft.Actors.Client;
 /// <param name="timeout">The time limit of a query.</param>
 internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<RaftClient>>> groups, TimeSpan timeout)
 {
-    private static readonly TimeSpan TrialPoll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CopyPoll = TimeSpan.FromMilliseconds(100);
 
     private int _active = 1;                    // a version that is known to be active; none ever ends
 
@@ -40,63 +40,79 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
             await Task.WhenAll(all.Select(group => VersionsOf(group, timeout, cancel))).ConfigureAwait(false));
     }
 
-    /// <returns>The warnings of a dry run of tables.</returns>
-    public async Task<IReadOnlyList<string>> Activate(int version, bool onlyRehearses, CancellationToken cancel)
+    public async Task Activate(int version, bool onlyRehearses, CancellationToken cancel)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(version, ActivationRequest.MaxVersion);
         var all = (await groups(cancel).ConfigureAwait(false)).ToList();
-        var limit = Driver.Activation.TimeLimit + MachineClient.DefaultTimeout;
-        if (all.Count > 1 && !onlyRehearses && RefusalOfTables(
-            version, await Task.WhenAll(all.Select(one => VersionsOf(one, timeout, cancel))).ConfigureAwait(false))
-            is { } refusal)
+        var before = await Task.WhenAll(all.Select(one => VersionsOf(one, timeout, cancel))).ConfigureAwait(false);
+        var refusal = onlyRehearses ? null : RefusalOfTables(version, before);
+        if (refusal is not null && all.Count > 1)
             throw new RaftRequestException(refusal);
+
         // One group rehearses as a part of its activation. Among several, a failure must not come after a success.
-        bool[] rounds = onlyRehearses ? [true] : all.Count > 1 ? [true, false] : [false];
-        foreach (var (group, isRehearsal) in rounds.SelectMany(_ => all, (round, group) => (group, round)))
+        if (refusal is null && Array.Exists(before, one => one.Fills is not null))
+            await Copy(all, version, cancel).ConfigureAwait(false);
+        else if (onlyRehearses || all.Count > 1)
         {
-            // Without a leader, the call ends after the usual time and not after that of a conversion.
-            await VersionsOf(group, timeout, cancel).ConfigureAwait(false);
-            var order = new ActivationRequest(version, isRehearsal);
-            switch (await group.Execute(order.Write(), limit, cancel).ConfigureAwait(false))
-            {
-                case CommandAnswer.Committed: break;
-                case CommandAnswer.Failed failed: throw new CommandFailedException(failed.Reason);
-                case var other: throw new RaftRequestException(other);
-            }
+            foreach (var group in all)
+                await Order(group, new(version, IsRehearsal: true), cancel).ConfigureAwait(false);
         }
 
-        var warnings = new List<string>();
-        foreach (var group in onlyRehearses ? all : [])
-        {
-            var (report, shard) = (await Try(group, version, cancel).ConfigureAwait(false), all.Count > 1);
-            if (report is { Failures: [_, ..] failures })
-                throw new CommandFailedException(
-                    $"the dry run{(shard ? $" of {group.Group}" : "")} has failed, and has changed nothing:"
-                    + TrialReport.Listed(failures));
-            warnings.AddRange(
-                report?.Warnings.Concat(report.Losses).Select(row => shard ? $"{group.Group}: {row}" : row) ?? []);
-        }
-
-        return warnings;
+        foreach (var group in onlyRehearses ? [] : all)
+            await Order(group, new(version, IsRehearsal: false), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Lets the leader of tables try the steps of a version on each row. Null for other groups.</summary>
-    private async Task<TrialReport?> Try(RaftClient group, int version, CancellationToken cancel)
+    private async Task<ReadOnlyMemory<byte>> Order(RaftClient group, ActivationRequest order, CancellationToken cancel)
     {
-        if (await VersionsOf(group, timeout, cancel).ConfigureAwait(false) is not { Fills: not null } before)
-            return null;
-        if (before.Active >= version && before.Fills == 0)
-            return new(null, [], [$"No row was tried: version {version} is complete, so its steps never run again."]);
-        var query = new TrialRequest(version, Random.Shared.NextInt64(1, long.MaxValue)).Write();
+        // Without a leader, the call ends after the usual time and not after that of a conversion.
+        await VersionsOf(group, timeout, cancel).ConfigureAwait(false);
+        var limit = Driver.Activation.TimeLimit + MachineClient.DefaultTimeout;
+        return await group.Execute(order.Write(), limit, cancel).ConfigureAwait(false) switch
+        {
+            CommandAnswer.Committed done => done.Result,
+            CommandAnswer.Failed failed => throw new CommandFailedException(failed.Reason),
+            var other => throw new RaftRequestException(other),
+        };
+    }
+
+    /// <summary>Has all groups copy their tables, and waits until each copy is ready at the same time.</summary>
+    private async Task Copy(List<RaftClient> all, int version, CancellationToken cancel)
+    {
+        var needed = new int[all.Count];
+        for (var at = 0; at < all.Count; at++)
+            needed[at] = await BeginCopy(all[at], version, cancel).ConfigureAwait(false);
         while (true)
         {
-            var report = (await VersionsOf(group, timeout, cancel, query).ConfigureAwait(false)).Trial!;
-            if (report.Progress is null)
-                return report;
-            await Task.Delay(TrialPoll, group.Time, cancel).ConfigureAwait(false);
+            var isReady = true;
+            var states = await Task.WhenAll(all.Select(one => VersionsOf(one, timeout, cancel))).ConfigureAwait(false);
+            foreach (var (at, (state, copy)) in states.Select(one => (one, one.Copy)).Index())
+            {
+                if (state.Oldest >= needed[at] || (copy.Version == needed[at] && copy.IsReady))
+                    continue;
+                isReady = false;
+                var isOwn = copy.Version == needed[at] || state.Fills > 0;
+                if (isOwn && !copy.Failures.IsEmpty)
+                    throw new CommandFailedException(
+                        (all.Count > 1 ? $"in {all[at].Group}, " : "") + CopyReport.Failure(copy.Failures));
+                // The leader of another build has discarded it.
+                if (!isOwn)
+                    needed[at] = await BeginCopy(all[at], version, cancel).ConfigureAwait(false);
+            }
+
+            if (isReady)
+                return;
+            await Task.Delay(CopyPoll, all[0].Time, cancel).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Returns the version of the copy to wait for, or 0.</summary>
+    private async Task<int> BeginCopy(RaftClient group, int version, CancellationToken cancel) =>
+        await Order(group, new(version, IsRehearsal: true), cancel).ConfigureAwait(false) is { IsEmpty: false } reply
+            ? (int)new CompactReader(reply).Number()
+            : throw new RaftRequestException(new CommandAnswer.NeedsUpgrade(
+                "the leader has RaftAkka 0.8.0, which would activate before it checks the rows: finish that upgrade "
+                + "first", []));
 
     /// <summary>
     /// Each shard compares only its own members. Shards that activated different steps could never run one release.
@@ -120,10 +136,9 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
 
     /// <summary>The versions of one group.</summary>
     /// <exception cref="RaftRequestException">The group could not answer.</exception>
-    private static async Task<RaftVersions> VersionsOf(
-        RaftClient group, TimeSpan limit, CancellationToken cancel, ReadOnlyMemory<byte>? query = null)
+    private static async Task<RaftVersions> VersionsOf(RaftClient group, TimeSpan limit, CancellationToken cancel)
     {
-        var outcome = await group.Read(query ?? RaftVersions.Query, ReadConsistency.Linearizable, limit, cancel)
+        var outcome = await group.Read(RaftVersions.Query, ReadConsistency.Linearizable, limit, cancel)
             .ConfigureAwait(false);
         var told = outcome is ReadAnswer.Value value
             ? RaftVersions.Read(value.Result) ?? new RaftVersions(1, 1, 1, [], [])
@@ -149,7 +164,7 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
         Fills = all.Max(one => one.Fills),
         HasReplacedSteps = all.All(one => one.HasReplacedSteps),
         Waiting = all.Select(one => one.Waiting).FirstOrDefault(names => names is not null),
-        Trial = all.Select(one => one.Trial).FirstOrDefault(trial => trial is not null),
+        Copy = all.Select(one => one.Copy).MaxBy(copy => (copy.Failures.Length, copy.Progress is not null))!,
         ActiveInSome = all.Max(one => one.Active) is var most && all.Any(one => one.Active < most) ? most : 0,
     };
 }

@@ -45,6 +45,10 @@ public sealed class SchemaFileSpecs : IDisposable
 
             command:act: record
 
+            reply:query:ask: Boolean
+
+            reply:query:ask-slowly: Boolean
+
             """.ReplaceLineEndings("\n"),
             File.ReadAllText(FilePath));
     }
@@ -58,7 +62,43 @@ public sealed class SchemaFileSpecs : IDisposable
 
         Compare(Of<Added>());
         Assert.Contains("Write Unrelated(\"items.Vat\")", Refusal(Of<First>()));
-        Compare(Of<First>((release, _) => release.Lacks("items.Vat")));
+        Accept(Of<First>((release, _) => release.Lacks("items.Vat")));
+    }
+
+    [Fact]
+    public void A_removed_name_comes_back_only_on_purpose()
+    {
+        Accept(Of<Added>());
+        Accept(Of<First>((release, _) => release.Lacks("items.Vat")));
+
+        Assert.Contains("Revive(\"items.Vat\")", Refusal(Of<Added>()));
+        Accept(Of<Added>((release, _) => release.Revives("items.Vat")));
+    }
+
+    [Fact]
+    public void Another_function_needs_another_version()
+    {
+        Accept(Of<First>((release, items) =>
+            release.Migrates(items, (First old) => old with { Cents = old.Cents * 10 }, row => row)));
+
+        Assert.Contains("Write Succeeds(2)", Refusal(Of<First>((release, items) =>
+            release.Migrates(items, (First old) => old with { Cents = old.Cents * 100 }, row => row))));
+    }
+
+    [Fact]
+    public void A_new_command_with_the_same_id_must_say_whether_it_continues_an_old_one()
+    {
+        Accept(Of<First>((release, _) => release.On((Pay _) => 0)));
+
+        Assert.Contains("Continues = \"pay\"", Refusal(Beside<Charge>()));
+        Accept(Beside<Settle>());
+
+        static Func<RaftTableMachine> Beside<TNew>()
+            where TNew : IRaftCommand<int> => Of<First>((release, _) =>
+            {
+                release.On((Pay _) => 0);
+                release.On((TNew _) => 0);
+            });
     }
 
     [Fact]
@@ -162,6 +202,15 @@ public sealed class SchemaFileSpecs : IDisposable
     private sealed record Raised([RaftIndex] string Customer, long Cents, int Vat = 21);
 
     private sealed record Decimals([RaftIndex] string Customer, decimal Amount);
+
+    [RaftType("pay")]
+    private sealed record Pay([RaftOnce] string Id) : IRaftCommand<int>;
+
+    [RaftType("charge")]
+    private sealed record Charge([RaftOnce] string Id) : IRaftCommand<int>;
+
+    [RaftType("settle")]
+    private sealed record Settle([RaftOnce(Continues = "pay")] string Id) : IRaftCommand<int>;
 
     private abstract record Payment;
 

@@ -30,6 +30,55 @@ public sealed class MigrationClusterSpecs : IDisposable
     }
 
     [Fact]
+    public void An_activation_that_fails_at_a_row_changes_nothing_and_the_old_release_can_come_back()
+    {
+        var users = Deployed("ana@a.org", "bob");
+
+        var failed = Assert.Throws<CommandFailedException>(() => { _ = users.Call(client => client.Activate(2)); });
+
+        Assert.Equal(["at 2"], Rows(failed.Message));
+        Assert.Equal(1, users.Get(client => client.Versions()).Active);
+        users.Deploy(First, Cluster.Nodes);
+        Assert.Equal("User { Email = bob }", users.Read(new Show(2)));
+        Assert.Empty(Cluster.WaitForLeader().Group().Problems());
+    }
+
+    [Fact]
+    public void A_paused_table_is_copied_after_the_rollout_and_only_an_activation_switches_it()
+    {
+        var users = new UserTables(_ward);
+        users.Send(new Put(1, "ana@a.org"));
+
+        users.Deploy(Rekeyed, Cluster.Nodes.Take(2));
+        Assert.All(Cluster.Nodes, node => Assert.Null(node.Group().Link.Tables!.Copy));
+        users.Deploy(Rekeyed, Cluster.Nodes[2]);
+        _ward.Pass(60);
+
+        var paused = Assert.Single(Cluster.WaitForLeader().Group().Problems());
+        Assert.Equal(ProblemCode.TablesPaused, paused.Code);
+        Assert.Contains("Its copy is ready. Run raft activate 2", paused.Symptom.Advice);
+        _ = users.Call(client => client.Activate(2));
+        Assert.Equal("User { Email = ana@a.org }", users.Read(new Show(1)));
+    }
+
+    [Fact]
+    public void The_retries_of_a_paused_command_write_no_entries()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        users.Send(new Put(1, "ana@a.org"));
+        users.Deploy(Rekeyed, _ward.Leader);
+        var sent = Cluster.Start(() => _ward.Leader.Group().Client.For<RaftMachine>().Send(new Put(2, "bob@b.org")));
+        _ward.Pass(1);
+        var before = _ward.Leader.Group().Link.Tables!.Disk.Rows.Head.Position;
+
+        _ward.Pass(10);
+
+        Assert.Equal(before, _ward.Leader.Group().Link.Tables!.Disk.Rows.Head.Position);
+        _ = users.Call(client => client.Activate(2));
+        Assert.Equal(2, Cluster.Wait(sent));
+    }
+
+    [Fact]
     public async Task A_backup_shows_the_same_rows_before_any_rollout()
     {
         using var folder = TempFolder.Create();
@@ -90,7 +139,8 @@ public sealed class MigrationClusterSpecs : IDisposable
             return release;
         });
         users.Send(new Put(1, "ana@a.org"));
-        _ = users.Call(client => client.Activate(2));
+        _ = Cluster.Start(() => _ward.Follower.Group().Client.For<RaftMachine>().Activate(2));
+        _ward.Pass(1);
         _ward.Follower.ImagesOf(_ward.Group).FreeBytes = 30 << 20;
         _ward.Pass(5);
         engines.ForEach(engine => engine.RowsOfAChore = 1);

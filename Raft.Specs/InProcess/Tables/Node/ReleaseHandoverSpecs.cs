@@ -90,7 +90,8 @@ public sealed class ReleaseHandoverSpecs : IDisposable
         Prioritize(_new, 0);
 
         Assert.IsType<CommandAnswer.NeedsUpgrade>(TryWave());
-        Assert.Equal(("old", _old), (_users.Send(new Greet(), _new), Cluster.WaitForLeader()));
+        Assert.IsType<CommandAnswer.NeedsUpgrade>(_users.Get(client => client.TrySend(new Greet()), _new).Outcome);
+        Assert.Equal(_old, Cluster.WaitForLeader());
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
-using Raft.Specs.InProcess.Typed.Storable;
+using Raft.Specs.InProcess.Typed.Values.Storable;
 using Raft.Specs.Pure.Typed;
 
 namespace Raft.Specs.InProcess.Typed.Immutable;

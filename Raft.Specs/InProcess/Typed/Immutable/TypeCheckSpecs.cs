@@ -1,6 +1,6 @@
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
-using Raft.Specs.InProcess.Typed.Storable;
+using Raft.Specs.InProcess.Typed.Values.Storable;
 using Raft.Testing;
 
 namespace Raft.Specs.InProcess.Typed.Immutable;

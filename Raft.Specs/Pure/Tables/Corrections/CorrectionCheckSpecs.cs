@@ -156,11 +156,10 @@ public sealed class CorrectionCheckSpecs : CorrectionBench
         var insertion = Row(9, null, Old);
 
         Assert.Contains("until version 2", Invalid(Line(insertion)));
-        Activate();
-        Request(TableRequestKind.Chore);
+        Try();
         Assert.Contains("until version 2", Invalid(Line(insertion)));
         Assert.Equal([Applied], Correct(Line(Row(1, null, "1", "counts"))));
-        FinishChores();
+        Switch();
         Deploy<Item>((release, _) =>
         {
             release.Has<int, int>("counts");

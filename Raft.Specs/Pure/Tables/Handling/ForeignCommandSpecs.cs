@@ -62,16 +62,16 @@ public sealed class ForeignCommandSpecs : TableBench
     }
 
     [Fact]
-    public void A_sender_that_has_the_property_can_reset_it_and_so_can_a_command_with_its_own_properties()
+    public void A_sender_that_has_the_property_can_reset_it_and_an_older_edit_cannot()
     {
         var patients = DeployNew();
         Send(new Save<Patient>(1, Ana));
         Send(new Save<Patient>(2, Ana));
 
         Send(new Save<Patient>(1, Ana with { Allergy = null }));
-        Send(new OldEdit(2, "Ben"));
+        Assert.Contains("items.Allergy", NeedsUpgrade(() => Send(new OldEdit(2, "Ben"))));
 
-        Assert.Equal((null, null), Read(() => (patients[1].Allergy, patients[2].Allergy)));
+        Assert.Equal((null, "penicillin"), Read(() => (patients[1].Allergy, patients[2].Allergy)));
     }
 
     [Fact]
@@ -101,6 +101,21 @@ public sealed class ForeignCommandSpecs : TableBench
 
         Assert.Contains("does not know command:edit.Allergy", reason);
         Assert.Equal(("Anne", "Benno"), Read(() => (patients[1].Name, patients[2].Name)));
+    }
+
+    [Fact]
+    public void An_old_leader_updates_a_row_with_a_hidden_value_but_copies_it_nowhere()
+    {
+        DeployNew();
+        Send(new Save<Patient>(1, Ana with { Lines = [] }));
+        Send(new Save<Patient>(2, new("Ben", [])));
+        var patients = DeployOld();
+
+        Assert.Contains("items.Allergy", NeedsUpgrade(() => Do(() => patients.Set(3, patients[1]))));
+        NeedsUpgrade(() => Do(() => patients.Set(2, patients[2] is not null ? patients[1] : null!)));
+        NeedsUpgrade(() => Do(() => Machine.Later(new Save<OldPatient>(3, patients[1]))));
+        Do(() => patients.Set(3, patients[2]));
+        Do(() => Array.ForEach([1, 2], key => patients.Set(key, patients[key] with { Name = "edited" })));
     }
 
     private RaftTable<int, Patient> DeployNew(bool removesFirst = false) => Deploy<Patient>((release, patients) =>

@@ -94,8 +94,9 @@ public sealed class UndoSpecs : HistoryBench
         DoAt(Wrong, () => Array.ForEach([1, 2, 3, 4], key => items.Set(key, new(key))));
         var wide = Deploy<Wide>((release, table) =>
             release.Migrates(table, (First old) => new Wide(old.Size * 10), back => new First(back.Size / 10)));
-        Activate();
+        Try();
         DoAt(Wrong, () => wide.Set(1, new(50)));
+        Switch();
         FinishChores();
         DoAt(Wrong, () => wide.Set(2, new(60)));
         var changes = 0;

@@ -12,14 +12,14 @@ public abstract class ConversionBench : TableBench
     private protected static OrderV1 Back(Order order) => new(order.Customer, (int)(order.Amount * 100), "");
 
     private protected RaftTable<int, Order> DeployNew(
-        Func<OrderV1, Order>? convert = null, Action<OpenTables>? more = null) =>
+        Func<OrderV1, Order>? convert = null, Action<OpenTables>? more = null, string[]? discards = null) =>
         Deploy<Order>((release, orders) =>
         {
-            release.Migrates(orders, convert ?? Convert, Back);
+            release.Migrates(orders, convert ?? Convert, Back, discards: discards ?? ["items.Note"]);
             more?.Invoke(release);
         });
 
     private protected sealed record OrderV1([RaftIndex] string Customer, int Cents, string Note);
 
-    private protected sealed record Order([RaftIndex] string Customer, [RaftIndex(Unique = true)] decimal Amount);
+    private protected sealed record Order([RaftIndex] string Customer, [RaftIndex] decimal Amount);
 }

@@ -34,15 +34,22 @@ public sealed class ConvertedTableSpecs : ConversionBench
     }
 
     [Fact]
-    public void The_old_release_is_locked_out_by_the_activation_and_one_without_the_line_until_the_switch()
+    public void The_old_release_can_return_to_a_ready_copy_and_only_the_switch_locks_it_out()
     {
         DeployNew();
-        Activate();
-
-        Deploy<OrderV1>();
-        Assert.StartsWith("Version 2 is active", Engine.Mismatch);
+        Assert.Empty(Try());
         Deploy<Order>((release, _) => release.Follows(2));
         Assert.Contains("which this data has not completed", Engine.Mismatch);
+        var old = Deploy<OrderV1>();
+        Do(() => old.Set(1, old[1] with { Cents = 1 }));
+        Assert.Null(Engine.Copy);
+
+        var orders = DeployNew();
+        Activate();
+
+        Assert.Equal(0.01m, Read(() => orders[1].Amount));
+        Deploy<OrderV1>();
+        Assert.StartsWith("Version 2 is active", Engine.Mismatch);
     }
 
     [Fact]
@@ -52,9 +59,9 @@ public sealed class ConvertedTableSpecs : ConversionBench
 
         Assert.Contains("OrderV1 cannot hold", NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 0.125m)))));
         Assert.Contains("OverflowException", NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 1e15m)))));
-        Activate();
+        Try();
         NeedsUpgrade(() => Do(() => orders.Set(1, new("c1", 0.125m))));
-        FinishChores();
+        Switch();
         Do(() => orders.Set(1, new("c1", 0.125m)));
 
         Assert.Equal(0.125m, Read(() => orders[1].Amount));
@@ -78,51 +85,27 @@ public sealed class ConvertedTableSpecs : ConversionBench
         var orders = DeployNew();
 
         Assert.Equal([3, 6, 9], Keys(() => orders.Seek(one => one.Customer).At("c0")));
-        Assert.Contains("exists only when the migration", Waits(() => Keys(() => orders.Seek(one => one.Amount))));
+        Assert.Contains("run raft activate 2", Waits(() => Keys(() => orders.Seek(one => one.Amount))));
     }
 
-    [Fact]
-    public void A_function_that_changes_a_shared_index_is_refused_at_each_such_row()
-    {
-        var orders = DeployNew(old => Convert(old) with { Customer = old.Customer.Replace("c1", "C1") });
-
-        Assert.Contains("Remove that [RaftIndex] from OrderV1", NeedsUpgrade(() => Do(() => _ = orders[1])));
-        Assert.Equal("c2", Read(() => orders[2].Customer));
-        Assert.Contains("at 1, its", NeedsUpgrade(() => Do(() => _ = orders.Seek(one => one.Customer).At("C1").Any())));
-    }
-
-    [Fact]
-    public void A_changed_property_that_merges_two_old_ones_replaces_both_and_keeps_the_others()
+    [Theory]
+    [InlineData("Mary", true)]
+    [InlineData("Mary Ann", false)]
+    public void A_write_keeps_the_values_that_it_cannot_see_or_waits_for_the_switch(string first, bool isStored)
     {
         RaftTable<int, Person> old = null!;
         RaftTable<int, string> names = null!;
         Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
-        Do(() => old.Set(1, new(new("Mary Ann", "Smith", "fax"), 30)));
+        Do(() => old.Set(1, new(new(first, "Smith", "fax"), 30)));
         Deploy<OrderV1>((release, _) => release.Migrates(
             names = release.Has<int, string>("people"), (Person one) => $"{one.Card.First} {one.Card.Last}",
             name => new Person(new(name.Split(' ', 2)[0], name.Split(' ', 2)[1], ""), 0)));
 
-        Do(() => names.Set(1, "Mary Jones"));
+        var refusal = Record.Exception(() => Do(() => names.Set(1, "Mary Jones")));
 
         Deploy<OrderV1>((release, _) => old = release.Has<int, Person>("people"));
-        Assert.Equal(new(new("Mary", "Jones", "fax"), 30), Read(() => old[1]));
-    }
-
-    [Fact]
-    public void Of_two_merged_pairs_the_one_that_a_command_has_left_keeps_both_its_values()
-    {
-        RaftTable<int, Pairs> old = null!;
-        RaftTable<int, Sums> sums = null!;
-        Deploy<OrderV1>((release, _) => old = release.Has<int, Pairs>("sums"));
-        Do(() => old.Set(1, new(1, 2, 30, 40)));
-        Deploy<OrderV1>((release, _) => release.Migrates(
-            sums = release.Has<int, Sums>("sums"), (Pairs one) => new Sums(one.A + one.B, one.C + one.D),
-            one => new Pairs(one.First, 0, one.Second, 0)));
-
-        Do(() => sums.Set(1, new(5, 70)));
-
-        Deploy<OrderV1>((release, _) => old = release.Has<int, Pairs>("sums"));
-        Assert.Equal(new(5, 0, 30, 40), Read(() => old[1]));
+        Assert.Equal(isStored, refusal is null);
+        Assert.Equal(new(new(first, isStored ? "Jones" : "Smith", "fax"), 30), Read(() => old[1]));
     }
 
     [Fact]
@@ -159,7 +142,7 @@ public sealed class ConvertedTableSpecs : ConversionBench
             (BookingV1 one) => new Booking(one.Starts.UtcDateTime, (int)(one.Price * 100), one.Host.Id, one.Guests),
             one => new BookingV1(new(one.Utc), one.Cents / 100m, new(one.HostId, ""), one.Guests)));
 
-        Assert.Matches("discards or rounds Host.*Price.*Starts", Assert.Single(Try().Losses));
+        Assert.Contains("changes bookings.Starts, bookings.Host.Phone.", Assert.Single(Try()));
         Do(() => bookings.Set(1, bookings[1] with { Guests = 2 }));
 
         Deploy<OrderV1>((release, _) => old = release.Has<int, BookingV1>("bookings"));
@@ -169,32 +152,15 @@ public sealed class ConvertedTableSpecs : ConversionBench
     }
 
     [Fact]
-    public void Replacing_a_row_on_which_the_function_fails_keeps_what_it_discards()
+    public void A_row_on_which_the_function_fails_is_replaced_only_if_it_is_removed_first()
     {
         var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
 
+        Assert.Contains("remove that row first", NeedsUpgrade(() => Do(() => orders.Set(5, new("c2", 99)))));
+        Do(() => orders.Remove(5));
         Do(() => orders.Set(5, new("c2", 99)));
 
-        var old = Deploy<OrderV1>();
-        Assert.Equal(new("c2", 9900, "note 5"), Read(() => old[5]));
-    }
-
-    [Fact]
-    public void Replacing_such_a_row_with_a_changed_list_keeps_what_it_discards_in_the_unchanged_items()
-    {
-        RaftTable<int, BasketV1> old = null!;
-        RaftTable<int, Basket> baskets = null!;
-        Deploy<OrderV1>((release, _) => old = release.Has<int, BasketV1>("baskets"));
-        Do(() => old.Set(1, new("odd", [new("a", 1, "first"), new("b", 2, "second")])));
-        Deploy<OrderV1>((release, _) => release.Migrates(
-            baskets = release.Has<int, Basket>("baskets"),
-            (BasketV1 one) => new Basket(Guid.Parse(one.Owner), [.. one.Orders.Select(order => order.Cents)]),
-            one => new BasketV1($"{one.Owner}", [.. one.Cents.Select(cents => new OrderV1("", cents, ""))])));
-
-        Do(() => baskets.Set(1, new(Guid.Empty, [300, 1])));
-
-        Deploy<OrderV1>((release, _) => old = release.Has<int, BasketV1>("baskets"));
-        Assert.Equal([new("", 300, ""), new OrderV1("a", 1, "first")], Read(() => old[1].Orders.ToList()));
+        Assert.Equal(99, Read(() => orders[5].Amount));
     }
 
     [Fact]
@@ -223,6 +189,24 @@ public sealed class ConvertedTableSpecs : ConversionBench
         Deploy<Noted>((release, orders) => release.Migrates(orders, (Noted old) => old, order => order));
 
         Assert.Matches(@"would never run. Write Succeeds\(2\).*give it the version 3", Engine.Mismatch);
+    }
+
+    [Fact]
+    public void An_activation_fails_if_the_line_of_a_complete_migration_has_another_function()
+    {
+        Deploy<OrderV1>(Scaled);
+        Activate();
+        Deploy<OrderV1>(Scaled);
+        Activate();
+
+        Deploy<OrderV1>((release, orders) => release.Migrates(
+            orders, (OrderV1 old) => old with { Cents = old.Cents * 1000 }, one => one));
+
+        Assert.Null(Engine.Mismatch);
+        Assert.Contains("that of this release has not run. Write Succeeds(2)", Fails(() => Activate()));
+
+        static void Scaled(OpenTables release, RaftTable<int, OrderV1> orders) => release.Migrates(
+            orders, (OrderV1 old) => old with { Cents = old.Cents * 10 }, one => one with { Cents = one.Cents / 10 });
     }
 
     [Theory]
@@ -281,20 +265,12 @@ public sealed class ConvertedTableSpecs : ConversionBench
         public override int GetHashCode() => Id;
     }
 
-    private sealed record BasketV1(string Owner, ImmutableArray<OrderV1> Orders);
-
-    private sealed record Basket(Guid Owner, ImmutableArray<int> Cents);
-
-    private sealed record Pairs(int A, int B, int C, int D);
-
-    private sealed record Sums(int First, int Second);
-
     private sealed record Card(string First, string Last, string Fax);
 
     private sealed record Person(Card Card, int Age);
 
     private sealed record Noted(
-        [RaftIndex] string Customer, [RaftIndex(Unique = true)] decimal Amount, string? Note = null);
+        [RaftIndex] string Customer, [RaftIndex] decimal Amount, string? Note = null);
 
     private sealed record Extended([RaftIndex] string Customer, int Cents, string Note, int Extra = 0);
 }

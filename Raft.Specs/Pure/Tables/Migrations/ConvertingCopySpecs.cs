@@ -6,10 +6,10 @@ namespace Raft.Specs.Pure.Tables.Migrations;
 public sealed class ConvertingCopySpecs : ConversionBench
 {
     [Fact]
-    public void A_row_that_is_added_beyond_the_end_and_removed_while_the_copy_is_stuck_stays_away()
+    public void A_row_that_is_added_beyond_the_end_and_removed_while_an_activated_copy_is_stuck_stays_away()
     {
         var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
-        Activate();
+        ActivateFirst();
         Request(TableRequestKind.Chore);
         Do(() => orders.Set(11, new("c0", 77)));
         FinishChores();
@@ -26,7 +26,7 @@ public sealed class ConvertingCopySpecs : ConversionBench
     public void A_change_behind_the_cursor_writes_only_the_index_entries_that_differ()
     {
         var orders = DeployNew();
-        Activate();
+        BeginCopy();
         Request(TableRequestKind.Chore);
         var position = Index;
 
@@ -40,7 +40,7 @@ public sealed class ConvertingCopySpecs : ConversionBench
     public void Rows_that_change_behind_the_cursor_before_it_and_beyond_the_end_arrive_as_they_are_last()
     {
         var orders = DeployNew();
-        Activate();
+        BeginCopy();
         Request(TableRequestKind.Chore);
 
         Do(() =>
@@ -53,22 +53,57 @@ public sealed class ConvertingCopySpecs : ConversionBench
             foreach (var key in (int[])[0, 7, 99])
                 orders.Set(key, new("new", 100 + key));
         });
-        var before = Read(() => orders.Seek().ToList());
         FinishChores();
+        Do(() => orders.Set(100, orders[4] with { Amount = 1 }));
+        var before = Read(() => orders.Seek().ToList());
+        Switch();
 
         Assert.Equal(before, Read(() => orders.Seek().ToList()));
         Assert.Equal([0, 7, 99], Keys(() => orders.Seek(one => one.Customer).At("new")));
-        Assert.Equal(10, Read(() => orders.Count));
+        Assert.Equal(11, Read(() => orders.Count));
     }
 
     [Fact]
-    public void A_function_that_fails_stops_the_copy_until_the_row_is_corrected()
+    public void A_failure_names_its_rows_discards_the_copy_and_leaves_the_rollback_open()
     {
-        var orders = DeployNew(old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old));
-        Activate();
+        DeployNew(old => old.Cents % 750 == 0 ? throw new FormatException("odd") : Convert(old));
+
+        Assert.Matches("(?s)fails at 5, its migration threw FormatException: odd.*at 10", Fails(() => Activate()));
         FinishChores();
 
-        Assert.Equal("at 5, its migration threw FormatException: odd", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("at 5", Engine.Symptoms.First().Detail);
+        Assert.False(Stores("Amount\":"));
+        var old = Deploy<OrderV1>();
+        FinishChores();
+        Assert.Equal((750, 0), (Read(() => old[5].Cents), Engine.Symptoms.Count()));
+    }
+
+    [Fact]
+    public void Nothing_switches_before_the_copy_is_ready_or_while_a_member_has_version_0_8_0()
+    {
+        HasSafeDefaults = false;
+        DeployNew();
+        Assert.Contains("needs RaftAkka 0.9.0", NeedsUpgrade(() => BeginCopy()));
+
+        Engine.HasSafeDefaults = true;
+        Waits(() => Switch());
+        BeginCopy();
+        Waits(() => Switch());
+        FinishChores();
+
+        Assert.Equal((1, true), (Engine.Versions.Active, Engine.Versions.Copy.IsReady));
+    }
+
+    [Fact]
+    public void A_copy_that_0_8_0_has_activated_waits_at_a_failing_row_and_switches_by_itself()
+    {
+        var orders = DeployNew(
+            old => old.Cents == 750 ? throw new FormatException("odd") : Convert(old), discards: []);
+        ActivateFirst();
+        FinishChores();
+
+        Assert.Equal("at 5, its migration threw FormatException: odd", Engine.Symptoms.First().Detail);
+        Waits(() => Switch());
         Assert.Equal(1, Engine.Versions.Fills);
         Do(() => orders.Set(5, new("c2", 99)));
         ClockMs += 10_000;
@@ -80,12 +115,13 @@ public sealed class ConvertingCopySpecs : ConversionBench
     [Fact]
     public void Another_build_begins_the_copy_again_so_two_functions_never_mix()
     {
-        DeployNew(old => new(old.Customer, old.Cents / 1000m));
-        Activate();
+        DeployNew(old => new(old.Customer, old.Cents / 1000m), discards: ["items"]);
+        BeginCopy();
         Request(TableRequestKind.Chore);
 
         var orders = DeployNew();
         Engine.Migrations.Build++;
+        Activate();
         FinishChores();
 
         Assert.Equal(Enumerable.Range(1, 10).Select(key => key * 1.5m), Read(() => Amounts().ToList()));
@@ -99,9 +135,7 @@ public sealed class ConvertingCopySpecs : ConversionBench
     {
         var calls = 0;
         DeployNew(old => new(old.Customer, ++calls));
-        Activate();
-        FinishChores();
-        Assert.Contains("two different results", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("two different results", Try()[0]);
 
         RaftTable<int, Order> orders = null!;
         orders = DeployNew(old => new(old.Customer, orders.Count));
@@ -109,23 +143,22 @@ public sealed class ConvertingCopySpecs : ConversionBench
     }
 
     [Fact]
-    public void Two_rows_that_collide_in_a_new_unique_index_stop_the_copy()
+    public void Two_rows_that_collide_in_a_new_unique_index_fail_the_copy()
     {
         var old = Deploy<OrderV1>();
         Do(() => old.Set(8, old[2]));
-        var orders = DeployNew();
-        Activate();
-        FinishChores();
+        Deploy<Priced>((release, orders) => release.Migrates(
+            orders, (OrderV1 one) => new Priced(one.Cents), one => new OrderV1("", one.Cents, ""),
+            discards: ["items.Customer", "items.Note"]));
 
-        Assert.Contains("8 has the same values as 2", Assert.Single(Engine.Symptoms).Detail);
-        Assert.Contains("has the same values", Fails(() => Do(() => orders.Set(1, orders[3]))));
+        Assert.Contains("8 has the same values as 2", Assert.Single(Try()));
     }
 
     [Fact]
     public void A_command_that_is_too_large_in_both_forms_waits_and_so_does_its_timer()
     {
         var orders = DeployNew();
-        Activate();
+        BeginCopy();
         Request(TableRequestKind.Chore);
         Do(() => Machine.Later(new OpenTables.Act()));
         MaxCommandBytes = 3000;
@@ -134,7 +167,7 @@ public sealed class ConvertingCopySpecs : ConversionBench
         Assert.Throws<CommandFailedException>(Tick);
         Assert.Equal(1, Pending.TimerCount);
         MaxCommandBytes = 1 << 20;
-        FinishChores();
+        Activate();
         (MaxCommandBytes, ClockMs) = (3000, ClockMs + 10_000);
         Tick();
 
@@ -152,4 +185,6 @@ public sealed class ConvertingCopySpecs : ConversionBench
         Assert.Equal([5, 6], Keys(() => orders.Seek().Page(2, byKey).Items));
         Assert.Equal([4, 7], Keys(() => orders.Seek(one => one.Customer).Page(2, byIndex).Items));
     }
+
+    private sealed record Priced([RaftIndex(Unique = true)] int Cents);
 }

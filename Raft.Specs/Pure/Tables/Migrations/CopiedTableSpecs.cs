@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Testing.Schema;
 
 namespace Raft.Specs.Pure.Tables.Migrations;
 
@@ -22,14 +23,18 @@ public sealed class CopiedTableSpecs : TableBench
         Assert.Contains("run raft activate", Waits(() => Read(() => items.Count)));
         Do(() => _others.Set(3, "served"));
         Assert.EndsWith("requests for items are refused.", $"{Engine.Versions}");
-        Activate();
+        Assert.Contains("run raft activate 2", Assert.Single(Engine.Symptoms).Advice);
+        BeginCopy();
         Request(TableRequestKind.Chore);
         Waits(() => Do(() => items.Set("x", 1)));
         Assert.Equal(
             [("migration of items to version 2", "running", 3L)],
             Engine.Summarize().SelectMany(table => table.Work).Select(one => (one.Name, one.State, one.RowsDone ?? 0)));
         FinishChores();
+        Waits(() => Read(() => items.Count));
+        Switch();
 
+        Assert.Empty(Engine.Symptoms);
         Assert.Equal((7, 10L, 3L), Read(() => (items["m7"], items.Count, _others.Count)));
         Assert.EndsWith("Succeeds(2).", $"{Engine.Versions}");
     }
@@ -38,6 +43,7 @@ public sealed class CopiedTableSpecs : TableBench
     public void What_the_old_release_writes_after_a_rollback_is_migrated_too()
     {
         DeployRekeyed((_, old) => old.Mail);
+        Try();
         var old = DeployOld();
         Do(() => old.Set(11, new("late", [])));
 
@@ -52,13 +58,11 @@ public sealed class CopiedTableSpecs : TableBench
     public void Two_old_keys_that_give_one_new_key_stop_the_copy_and_a_corrected_release_begins_again()
     {
         DeployRekeyed((key, _) => $"k{key % 8}");
-        Activate();
-        FinishChores();
-        Assert.StartsWith("at 9, its migration gives the key k1 to a", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("at 9, its migration gives the key k1 to a", Try()[0]);
 
         var items = DeployRekeyed((_, old) => old.Mail);
         Engine.Migrations.Build++;
-        ClockMs += 10_000;
+        Activate();
         FinishChores();
 
         Assert.Equal((10L, false), (Read(() => items.Count), Stores("k1")));
@@ -100,10 +104,8 @@ public sealed class CopiedTableSpecs : TableBench
             _others.Remove(key);
             return old.Mail;
         });
-        Activate();
-        FinishChores();
 
-        Assert.Contains("This code changes others", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("This code changes others", Try()[0]);
         Assert.Equal(2, Read(() => _others.Count));
     }
 
@@ -114,7 +116,8 @@ public sealed class CopiedTableSpecs : TableBench
         var token = Read(() => old.Seek().Page(2).Next);
         RaftTable<int, string> items = null!;
         Deploy(release => release.Copies(
-            release.Had<int, Item>(), [items = release.Has<int, string>()], (key, one) => items.Set(-key, one.Mail)));
+            release.Had<int, Item>(), [items = release.Has<int, string>()], (key, one) => items.Set(-key, one.Mail),
+            discards: ["items.Lines"]));
         Activate();
         FinishChores();
 
@@ -142,33 +145,61 @@ public sealed class CopiedTableSpecs : TableBench
         }).Engine).Message);
 
     [Fact]
-    public void A_dry_run_names_each_row_that_fails_and_changes_nothing()
+    public void The_trial_of_a_backup_names_each_row_that_fails()
     {
         DeployRekeyed((key, old) => key == 2 ? throw new FormatException("odd") : key == 7 ? "m1" : old.Mail);
-        var before = Image();
 
-        var report = Try();
+        var failures = TryBackup().Failures;
 
-        Assert.Equal(2, report.Failures.Length);
-        Assert.EndsWith("fails at 2, its migration threw FormatException: odd", report.Failures[0]);
-        Assert.Contains("fails at 7, its migration gives the key m1 to a second row", report.Failures[1]);
-        Assert.Equal(before, Image());
+        Assert.Equal(Try(), failures);
+        Assert.Collection(
+            failures, row => Assert.EndsWith("fails at 2, its migration threw FormatException: odd", row),
+            row => Assert.Contains("fails at 7, its migration gives the key m1 to a second row", row));
     }
 
     [Fact]
-    public void A_dry_run_names_the_rows_that_the_release_cannot_read_or_that_have_an_undeclared_null()
+    public void Two_versions_are_one_copy_so_neither_switches_if_the_later_fails()
+    {
+        var fails = true;
+        (RaftTable<string, Item> Items, RaftTable<string, string> Others) next = (null!, null!);
+        Deploy(release =>
+        {
+            next = (release.Has<string, Item>(), release.Has<string, string>("others"));
+            release.Copies(release.Had<int, Item>(), [next.Items], (_, old) => next.Items.Set(old.Mail, old));
+            release.Copies(
+                release.Had<int, string>("others"), [next.Others],
+                (key, old) => next.Others.Set(next.Items[fails ? "" : $"m{key}"].Mail, old), version: 3);
+        });
+
+        Fails(() => Activate(3));
+        Assert.Equal(1, Engine.Versions.Active);
+        fails = false;
+        Activate(3);
+
+        Assert.Equal((3, "other 2"), (Engine.Versions.Oldest, Read(() => next.Others["m2"])));
+    }
+
+    [Fact]
+    public void It_names_the_rows_that_the_release_cannot_read_or_that_have_an_undeclared_null()
     {
         var loose = Deploy<Loose>();
         Do(() => loose.Set(3, new(null, [])));
         Do(() => loose.Set(4, new("m", [], Color.Green)));
         Deploy<Strict>();
 
-        var report = Try(version: 1);
+        var report = TryBackup();
 
         Assert.Empty(report.Failures);
         Assert.Collection(
-            report.Warnings, row => Assert.Matches("^In items at 3, .*null", row),
+            report.Unfit, row => Assert.Matches("^In items at 3, .*null", row),
             row => Assert.Matches("^In items at 4, .*does not know items.Color.Green", row));
+    }
+
+    private OfflineTrial TryBackup()
+    {
+        var trial = new OfflineTrial(Engine, MaxCommandBytes, _ => { });
+        trial.Run(new MemoryStream(Image()), null);
+        return trial;
     }
 
     private RaftTable<int, Item> DeployOld() =>
@@ -180,7 +211,9 @@ public sealed class CopiedTableSpecs : TableBench
         Deploy(release =>
         {
             (items, _others) = (release.Has<string, int>(), release.Has<int, string>("others"));
-            release.Copies(release.Had<int, Item>(), [items], (key, old) => items.Set(keyOf(key, old), key));
+            release.Copies(
+                release.Had<int, Item>(), [items], (key, old) => items.Set(keyOf(key, old), key),
+                discards: ["items.Mail", "items.Lines"]);
         });
         return items;
     }

@@ -18,11 +18,11 @@ public sealed class MigrationSimulationSpecs
 
         string[] always =
         [
-            "cannot hold", "cannot be read", "exists only when", "waits for the", "a backup from before a copy",
-            "a backup from during a copy", "a backup from after the last switch",
+            "cannot hold", "cannot be read", "cannot be searched", "refuses requests", "a backup from before a copy",
+            "a backup from during a copy", "a backup from after the last switch", "Copying", "Ready",
         ];
         string[] rare =
-            ["the same values", "a stuck copy", "an abandoned copy", "a backup from between two migrations"];
+            ["the same values", "Failed", "an abandoned copy", "a backup from between two migrations"];
         Assert.Empty(SpecRun.MutantSize([], SpecRun.NightlySize(always, [.. always, .. rare])).Except(seen));
     }
 }

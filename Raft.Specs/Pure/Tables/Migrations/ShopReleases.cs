@@ -49,7 +49,7 @@ internal sealed class ShopReleases(int seed, int partsVersion)
         return machine;
     }
 
-    /// <param name="Repairs">Whether it gives each order another amount, so that none collides.</param>
+    /// <param name="Repairs">Whether it removes the orders whose amounts collide.</param>
     [RaftType("work")]
     internal sealed record Work(bool Repairs) : IRaftCommand;
 
@@ -81,7 +81,7 @@ internal sealed class ShopReleases(int seed, int partsVersion)
             {
                 Migrate(
                     2, _orders, (OrderV1 old) => new Order(old.Group, Checked(old.Cents) / 100m),
-                    back: order => new OrderV1(order.Group, (int)(order.Amount * 100), 0));
+                    back: order => new OrderV1(order.Group, (int)(order.Amount * 100), 0), discards: ["orders.Note"]);
                 Migrate(partsVersion, Former<int, int>("parts"), into: [_parts], (key, size) =>
                     _parts.Set((key % 2, key), Checked(size) * FactorOf(release)));
             }
@@ -89,8 +89,8 @@ internal sealed class ShopReleases(int seed, int partsVersion)
             Command((Work work) =>
             {
                 var done = all.Commands[(Context.Index, Context.Term)] = [];
-                for (var key = 0; work.Repairs && key < Keys; key++)
-                    SetOrder(done, key, 1000 + key);
+                if (work.Repairs && _oldOrders is null)
+                    RemoveDuplicates(done);
                 var isOfParts = _random.Next(4) == 0;
                 for (var left = work.Repairs ? 0 : 1 + _random.Next(3); left > 0; left--)
                     Step(done, isOfParts ? 8 + _random.Next(4) : _random.Next(8), _random.Next(Keys));
@@ -131,9 +131,7 @@ internal sealed class ShopReleases(int seed, int partsVersion)
                         done, null, () => _orders.Seek(one => one.Amount), all => all.OrderBy(one => one.Value.Amount));
                     break;
                 case 2 or 3:
-                    var wasThere = _oldOrders?.Remove(key) ?? _orders.Remove(key);
-                    Expect(done, [wasThere], model => [model.Orders.ContainsKey(key)]);
-                    done.Add(model => model with { Orders = model.Orders.Remove(key) });
+                    RemoveOrder(done, key);
                     break;
                 case < 8:
                     SetOrder(done, key, _random.Next(200) / (_oldOrders is null && key == 0 ? 1000m : 100m));
@@ -153,6 +151,19 @@ internal sealed class ShopReleases(int seed, int partsVersion)
                     done.Add(model => model with { Sizes = model.Sizes.SetItem(key, size) });
                     break;
             }
+        }
+
+        private void RemoveDuplicates(List<Func<ShopModel, ShopModel>> done)
+        {
+            foreach (var later in _orders.Seek().GroupBy(one => one.Value.Amount).SelectMany(same => same.Skip(1)))
+                RemoveOrder(done, later.Key);
+        }
+
+        private void RemoveOrder(List<Func<ShopModel, ShopModel>> done, int key)
+        {
+            var wasThere = _oldOrders?.Remove(key) ?? _orders.Remove(key);
+            Expect(done, [wasThere], model => [model.Orders.ContainsKey(key)]);
+            done.Add(model => model with { Orders = model.Orders.Remove(key) });
         }
 
         private void SetOrder(List<Func<ShopModel, ShopModel>> done, int key, decimal amount)

@@ -63,7 +63,7 @@ internal sealed class SimulatedMigrations(
         (log?.Adjust(settings) ?? settings) with { SnapshotEveryEntries = 30 + (seed % 100) };
 
     public ReadOnlyMemory<byte> Command(Random random) => random.Next(seed % 3 == 0 ? 20 : 150) == 0
-        ? new ActivationRequest(random.Next(2, _newest + 1), IsRehearsal: false).Write()
+        ? new ActivationRequest(random.Next(2, _newest + 1), IsRehearsal: random.Next(4) == 0).Write()
         : Write(new ShopReleases.Work(Repairs: false));
 
     public ReadOnlyMemory<byte> Query(Random random) => new byte[1];
@@ -150,21 +150,6 @@ internal sealed class SimulatedMigrations(
         cluster.Restart(node);
     }
 
-    /// <summary>It reads the rows that the node has in memory, and must leave no trace in them.</summary>
-    private void DryRun(TableEngine engine)
-    {
-        using var trial = engine.Try(_newest, _cluster.Settings.MaxCommandBytes);
-        try
-        {
-            while (trial.Step().Progress is not null)
-                seen?.Add("a dry run");
-        }
-        catch (Exception damage) when (damage is IOException or InvalidDataException)
-        {
-            // An earlier fault has flipped a bit, which the node finds by itself.
-        }
-    }
-
     private void RollOut(SimulatedCluster cluster, ShopRelease release)
     {
         _deployed = release;
@@ -184,8 +169,6 @@ internal sealed class SimulatedMigrations(
             for (var left = 60; left > 0 && cluster.Leader is { } leader; left--)
             {
                 cluster.Ask(leader, Frame(Command(_random)));
-                if (left == 45 && _running[leader.Id] is { IsOpen: true } replica)
-                    DryRun(replica.Engine);
                 if (left % 10 == 0)
                     cluster.Ask(AnyNode(), cluster.Query(_random, ReadConsistency.Stale));
                 cluster.Run(TimeSpan.FromMilliseconds(_random.Next(20)));
@@ -202,7 +185,10 @@ internal sealed class SimulatedMigrations(
                 throw new CheckFailed(
                     $"the migrations do not end: {_running[(cluster.Leader ?? cluster.All[0]).Id].Engine.Versions}");
             foreach (var command in (ReadOnlyMemory<byte>[])
-                [Write(new ShopReleases.Work(Repairs: true)), new ActivationRequest(_newest, false).Write()])
+            [
+                Write(new ShopReleases.Work(Repairs: true)), new ActivationRequest(_newest, false).Write(),
+                new ActivationRequest(_newest, true).Write(),
+            ])
             {
                 if (cluster.Leader is { } node && _running[node.Id].Engine.Versions.Oldest < _newest)
                     cluster.Ask(node, Frame(command));
@@ -262,14 +248,15 @@ internal sealed class SimulatedMigrations(
     private State After(State state, CommandContext context, TableResult result)
     {
         var (model, complete, isCopying) = state;
-        string[] reasons = ["cannot hold", "cannot be read", "exists only when", "waits for the", "the same values"];
+        string[] reasons =
+            ["cannot hold", "cannot be read", "cannot be searched", "refuses requests", "the same values"];
         foreach (var reason in reasons.Where((result.Failure?.Message ?? "").Contains))
             seen?.Add(reason);
         foreach (var row in result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs))
         {
             var jobs = TableJob.ReadAll(row.Value);
-            seen?.UnionWith(jobs.Select(job => job.IsStuck ? "a stuck copy" : job.Subject));
-            isCopying = jobs.Any(job => job.Place is not null);
+            seen?.UnionWith(jobs.Select(job => job.Phase is { } phase ? $"{phase}" : job.Subject));
+            isCopying = jobs.Any(job => job.Phase is MigrationPhase.Copying or MigrationPhase.Ready);
         }
 
         // A copy is short, so backups at random times would seldom meet one.

@@ -16,8 +16,7 @@ public sealed class RolloutSimulationSpecs
             Assert.True(failure is null, $"./raft simulate --tables --rollouts --seed {seed}: {failure}");
         }
 
-        string[] always =
-            ["a refused reply", "a timer", "an ignored default", "may be meant", "takes the lead", "would erase"];
+        string[] always = ["a refused reply", "a timer", "may be meant", "takes the lead", "would erase"];
         Assert.Empty(SpecRun.MutantSize([], always).Except(seen));
         Assert.Empty(seen.Except(always));
     }

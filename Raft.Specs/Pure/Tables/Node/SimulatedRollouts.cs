@@ -244,23 +244,12 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         {
             Rate = Value(Added.Rate, given.Rate, row.Rate, 19),
             Nick = Value(Added.Nick, given.Nick, row.Nick, 0),
-            Mail = IsIgnored() ? null : Value(Added.Mail, given.Mail, row.Mail, false),
+            Mail = Value(Added.Mail, given.Mail, row.Mail, false),
         };
 
         // An edit has properties of its own, so a leader cannot tell the default of an older sender from a choice.
         T Value<T>(Added property, T chosen, T before, T inEdit) => intent.Sender.HasFlag(property) ? chosen
             : intent.Kind == Kind.Edit && leader.HasFlag(property) ? inEdit : before;
-
-        // Without a handover, an old leader takes the command's default for that of a row without a hidden value.
-        bool IsIgnored()
-        {
-            if (intent.Kind != Kind.Edit || !intent.Sender.HasFlag(Added.Mail) || leader.HasFlag(Added.Mail)
-                || (given.Mail, row.Mail) != (false, null))
-                return false;
-            _seen?.Add("an ignored default");
-            Misunderstood++;
-            return true;
-        }
     }
 
     private sealed record Intent(Added Sender, Kind Kind, int Key, Person Values);

@@ -116,7 +116,7 @@ internal abstract class WatchedTables(
         public CommandAnswer? Refuse(ReadOnlyMemory<byte> command) =>
             command.Length > RegisterCommand.Length ? inner.Refuse(command[RegisterCommand.Length..]) : null;
 
-        public ReadAnswer.Value Versions(ReadOnlyMemory<byte> query) => inner.Versions(query);
+        public ReadAnswer.Value Versions() => inner.Versions();
 
         public StartTransfer? TurnEnded()
         {

@@ -21,8 +21,6 @@ internal sealed class WithoutFormerRows(IRehearsal tables) : IRehearsal
         var head = new CompactReader(payload[ResultFrame.Mark.Length..]);
         head.Blob();
         var result = TableResult.Read(payload, previous: head.Number());
-        foreach (var row in result.Rows)
-            row.Former = default;
-        return result.Write();
+        return (result with { Rows = Array.ConvertAll(result.Rows, row => row.Over(default)) }).Write();
     }
 }

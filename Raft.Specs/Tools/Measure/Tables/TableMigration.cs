@@ -57,11 +57,12 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
         var converting = await Warm();
         say($"  the new release before its activation: {converting.Beside(usual)}");
         var term = (await _nodes.Facts())[0].Term;
-        await _nodes.Operate("activate", "2");
+        var activation = _nodes.Operate("activate", "2");
         var (clock, copying) = (Stopwatch.StartNew(), default(Phase));
         do
             copying += await Replace(seconds: 1);
-        while (await _nodes.Get<int>(0, "version") < 2);
+        while (!activation.IsCompleted);
+        await activation;
 
         var (seconds, elections) = (clock.Elapsed.TotalSeconds, (await _nodes.Facts())[0].Term - term);
         var memory = _nodes.Running.Values.Max(node => node.Memory.Peak);

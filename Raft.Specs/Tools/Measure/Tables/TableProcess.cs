@@ -24,7 +24,6 @@ internal static class TableProcess
             async () => (await shop.TrySend(new Put(Any(among) / Gap * Gap, Any(among), Any(among)))).IsCommitted));
         app.MapGet("/flood", (int seconds) =>
             QueryBurst.Flood(seconds, async () => (await shop.TryRead(new Scan())).Outcome));
-        app.MapGet("/version", async () => (await shop.Versions()).Oldest);
     }
 
     private static long Any(long items) => Random.Shared.NextInt64(items * Gap);

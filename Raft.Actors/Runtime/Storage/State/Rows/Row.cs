@@ -6,6 +6,7 @@ namespace Raft.Actors.Storage.State;
 /// <summary>
 /// Journals and tables keep rows of this one form, so that one piece of code stores, verifies and copies them. The key
 /// is the table, the name and the number. The checksum covers the key too: damage cannot move a row out of a range.
+/// It is immutable, so layers, views and results can share it.
 /// </summary>
 internal sealed class Row
 {
@@ -24,6 +25,9 @@ internal sealed class Row
     private Row(RowTable table, ReadOnlyMemory<byte> name, long number) =>
         (Table, Name, Number, IsDeleted) = (table, name, number, true);
 
+    private Row(Row same) => (Table, Name, Number, Value, Checksum, IsDeleted) =
+        (same.Table, same.Name, same.Number, same.Value, same.Checksum, same.IsDeleted);
+
     /// <summary>The order within a table. SQLite has the same.</summary>
     public static IComparer<Row> Order { get; } = new KeyOrder();
 
@@ -41,19 +45,23 @@ internal sealed class Row
     public bool IsDeleted { get; }
 
     /// <summary>Whether it hides no row below its <see cref="RowLayer"/>.</summary>
-    public bool IsNew { get; set; }
+    public bool IsNew { get; private init; }
 
     /// <summary>
     /// In a result: the row that it replaces. In a <see cref="RowLayer"/>: the row that it hides, unless this node has
     /// read that itself.
     /// </summary>
-    public FormerRow Former { get; set; }
+    public FormerRow Former { get; private init; }
 
     /// <summary>What the row adds to the state.</summary>
     public RowSum Sum => SumWith(Value.Length, Checksum);
 
     public static Row Key(RowTable table, ReadOnlyMemory<byte> name = default, long number = 0) =>
         new(table, name, number);
+
+    /// <summary>The same row in the place of another, as a result or a layer has it.</summary>
+    public Row Over(FormerRow former, bool isNew = false) =>
+        former == Former && isNew == IsNew ? this : new(this) { Former = former, IsNew = isNew };
 
     /// <summary>Its key, for a bound that outlasts the row and must not keep a large value in memory.</summary>
     public Row CopyKey() => new(Table, Name.ToArray(), Number);

@@ -61,7 +61,7 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
             var (name, number, value) = (Blob(reader), reader.Read7BitEncodedInt64(), Blob(reader));
             var row = kind >= Deleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
             if ((kind & HasFormer) != 0)
-                row.Former = FormerRow.Read(reader);
+                row = row.Over(FormerRow.Read(reader));
             sum += row.Sum;
             yield return row;
         }

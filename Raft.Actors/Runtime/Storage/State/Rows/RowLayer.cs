@@ -54,22 +54,24 @@ internal sealed class RowLayer
     /// <summary>
     /// Sets or deletes a row. One that the disk never had leaves no trace, so scans need not pass it.
     /// </summary>
-    /// <param name="row">The row. No other layer may have this object, because it notes what the row hides.</param>
+    /// <param name="row">The row.</param>
     /// <param name="isNew">Whether the state has no row with this key.</param>
     /// <returns>The row of this layer that it replaces, or null.</returns>
     public Row? Put(Row row, bool isNew)
     {
         var rows = _tables[row.Table.Number];
-        row.IsNew = isNew;
-        var old = rows.Put(row);
+        var old = rows.Put(row.Over(row.Former, isNew), inherits: true);
         if (old is not null)
-            (Bytes, row.IsNew, row.Former) = (Bytes - BytesOf(old), old.IsNew, old.Former);
+            Bytes -= BytesOf(old);
         if (row.IsDeleted && old is { IsNew: true })
             rows.Remove(row);
         else
             Bytes += BytesOf(row);
         return old;
     }
+
+    /// <summary>A row of this layer has turned out to hide one below it.</summary>
+    public void MarkAsHiding(Row own) => _tables[own.Table.Number].Put(own.Over(own.Former, isNew: false));
 
     private static long BytesOf(Row row) => row.Name.Length + row.Value.Length + Overhead;
 }

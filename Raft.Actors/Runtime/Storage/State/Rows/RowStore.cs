@@ -66,9 +66,8 @@ internal sealed class RowStore<THead> : IDisposable
             _head = _head.CorrectedBy(correction) with { Rows = _head.Rows };
         }
 
-        row.Former = default;
         if (!row.IsDeleted)
-            Put(row, old);
+            Put(row.Over(default), old);
         else if (old is not null)
             Remove(old);
         return old;
@@ -88,10 +87,11 @@ internal sealed class RowStore<THead> : IDisposable
         // A new row that is deleted leaves the commit nothing to check, so only then it takes a read.
         if (row.IsDeleted && (_recent.Find(row) ?? row) is { Former.IsAbsent: true } first)
         {
-            if ((_captured?.Find(row) ?? _reader.Find(row)) is { IsDeleted: false })
-                first.IsNew = false;
-            else if (first == row)
+            var isStored = (_captured?.Find(row) ?? _reader.Find(row)) is { IsDeleted: false };
+            if (!isStored && first == row)
                 return;
+            if (isStored && first != row)
+                _recent.MarkAsHiding(first);
         }
 
         _head.Rows += (row.IsDeleted ? default : row.Sum) - row.Former.SumAt(row);

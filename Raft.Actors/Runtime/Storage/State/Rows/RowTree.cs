@@ -25,7 +25,9 @@ internal sealed class RowTree
     }
 
     /// <summary>Adds a row. Returns the one that it replaces, or null.</summary>
-    public Row? Put(Row added)
+    /// <param name="added">The row.</param>
+    /// <param name="inherits">Whether it takes over what that one hides, because it now hides the same.</param>
+    public Row? Put(Row added, bool inherits = false)
     {
         var row = new Slot(added);
         var node = _root = _root is null ? new(_owner ??= new(), new Slot[FirstWidth], null, 0) : Own(_root);
@@ -54,8 +56,9 @@ internal sealed class RowTree
             return null;
         }
 
-        (var old, node.Rows[at]) = (node.Rows[at], row);
-        return old.Row;
+        var old = node.Rows[at].Row;
+        node.Rows[at] = inherits ? new(added.Over(old.Former, old.IsNew)) : row;
+        return old;
     }
 
     /// <summary>Removes the row with a key, if there is one.</summary>

@@ -1,8 +1,8 @@
 namespace Raft.Actors.Storage.State;
 
 /// <summary>
-/// Rows that nobody keeps, as in a dry run. They move to a folder of their own as they grow, or stay in memory if
-/// there is no place for one.
+/// Rows that nobody keeps, as in the plan of an undo. They move to a folder of their own as they grow, or stay in
+/// memory if there is no place for one.
 /// </summary>
 internal sealed class ScratchRows<THead> : IDisposable
     where THead : struct, IRowHead<THead>
@@ -33,8 +33,8 @@ internal sealed class ScratchRows<THead> : IDisposable
             DurableFile.DeleteFolder(FolderIn(parent));
     }
 
-    /// <summary>Adds a row whose key is new. It copies the object, which a running node's layer may have.</summary>
-    public void Add(Row row) => _rows.Rows.Put(new(row.Table, row.Name, row.Number, row.Value));
+    /// <summary>Adds a row whose key is new.</summary>
+    public void Add(Row row) => _rows.Rows.Put(row);
 
     /// <summary>Replaces all rows by those of a whole image.</summary>
     public void Restore(Stream image) => _rows.Restore(image, ++_commits);

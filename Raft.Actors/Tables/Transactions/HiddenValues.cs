@@ -1,0 +1,66 @@
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// Follows one handler through rows with values that its release lacks. Those stay in their row when it is updated, but
+/// a record that the handler puts anywhere else would arrive without them.
+/// </summary>
+internal sealed class HiddenValues(TableSchema schema)
+{
+    // By the type of each record that had a hidden value: a path of such a value.
+    private readonly Dictionary<Type, string> _removed = [], _read = [];
+    private readonly SortedSet<Row> _keysRead = new(Row.Order);
+    private readonly Dictionary<object, Row> _rowsRead = new(ReferenceEqualityComparer.Instance);
+    private List<(Type Record, string Path)>? _reading;
+
+    /// <summary>The paths of the hidden values in the rows that the handler has read or set.</summary>
+    public SortedSet<string> Met { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>One of those that the release has not given up on purpose, or null.</summary>
+    public string? Unknown => Met.FirstOrDefault(path => !schema.Forgoes(path));
+
+    public IEnumerable<string> Names => Met.Select(path => path[(path.LastIndexOf('.') + 1)..]).Distinct();
+
+    public void Meets(Type record, string path)
+    {
+        Met.Add(path);
+        if (!schema.Forgoes(path))
+            _reading?.Add((record, path));
+    }
+
+    /// <summary>The handler gets a row.</summary>
+    /// <param name="key">Its key.</param>
+    /// <param name="converted">The type that a migration converts it to, or null.</param>
+    /// <param name="read">Reads it, and calls <see cref="Meets"/>.</param>
+    public object Give(Row key, Type? converted, Func<object> read)
+    {
+        var found = _reading = [];
+        var row = read();
+        _reading = null;
+        _keysRead.Add(key);
+        foreach (var (record, path) in found)
+            (_read[record], _read[converted ?? record], _rowsRead[row]) = (path, path, key);
+        return row;
+    }
+
+    public void Removes(Type record, string path) => _removed.TryAdd(record, path);
+
+    /// <summary>The path of a value that is lost because its row has moved to one of some tables or messages.</summary>
+    public string? Moved(IEnumerable<Shape> written) => written.Select(target => In(_removed, target))
+        .FirstOrDefault(path => path is not null);
+
+    /// <summary>The same for a copy: any write but the update of a row that the handler has read.</summary>
+    /// <param name="target">The table or the message.</param>
+    /// <param name="replaced">The stored row that it replaces, or null.</param>
+    /// <param name="value">What it writes.</param>
+    public string? Copied(Shape target, Row? replaced, object value) =>
+        replaced is not null && _keysRead.Contains(replaced)
+        && Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) == 0
+            ? null
+            : In(_read, target);
+
+    private static string? In(Dictionary<Type, string> records, Shape target) => records.Count == 0 ? null
+        : target.Flatten().Select(part => records.GetValueOrDefault(part.Source ?? typeof(void)))
+            .FirstOrDefault(path => path is not null);
+}

@@ -1,0 +1,284 @@
+using System.Collections.Immutable;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The tables during one entry or one query, as JSON. It keeps their indexes and sizes by the catalog alone. A handler
+/// finds it in its <see cref="TableScope"/>.
+/// </summary>
+internal sealed class TableTransaction(RowTransaction rows, TableState before)
+{
+    /// <summary>The tables and messages that the present handler has written.</summary>
+    private readonly List<Shape> _written = [];
+
+    private HiddenValues? _hidden;
+
+    /// <summary>The keys that it has removed although they had no row.</summary>
+    private List<Row>? _missedRemovals;
+
+    /// <summary>The faults in the stored values that it has read.</summary>
+    private HashSet<string>? _storedFaults;
+
+    private long _readRows, _readBytes;
+
+    public RowTransaction Rows => rows;
+
+    public TableState Before { get; } = before;
+
+    public CatalogBinding Binding { get; private set; } = before.Binding;
+
+    public TableCatalog Catalog => Binding.Catalog;
+
+    public ImmutableArray<TableJob> Jobs { get; private set; } = before.Jobs;
+
+    public int MaxResultBytes { get; init; } = int.MaxValue;
+
+    /// <inheritdoc cref="TableEngine.RowsOfAChore"/>
+    public int RowsOfAChore { get; init; }
+
+    /// <summary>Why a command must not add data, or null.</summary>
+    public string? WhyFull { get; init; }
+
+    /// <inheritdoc cref="TableEngine.HasSafeDefaults"/>
+    public bool HasSafeDefaults { get; init; }
+
+    /// <summary>Hears of an index entry that contradicts its row, or null.</summary>
+    public Action<WrongEntry>? OnWrongEntry { get; init; }
+
+    /// <summary>Whether it may read any number of rows.</summary>
+    public bool IsInBackground { get; init; }
+
+    /// <summary>Why a table has refused a call. The request fails with it, even if its handler has caught it.</summary>
+    public CommandFailedException? Obstacle { get; private set; }
+
+    /// <summary>Whether any other leader would meet it too.</summary>
+    public bool IsSameOnAllNodes { get; private set; }
+
+    /// <summary>The function of a migration that is running, or null.</summary>
+    public CopyCall? Copying { get; set; }
+
+    /// <summary>Whether the obstacle lasts until a migration has switched.</summary>
+    public bool IsPaused { get; private set; }
+
+    /// <summary>What the handler has met in tables whose stored properties its release does not all know.</summary>
+    public HiddenValues Hidden => _hidden ??= new(Binding.Schema);
+
+    public bool HasMetHidden => _hidden is { Met.Count: > 0 };
+
+    /// <summary>Collects the tables whose rows the handler reads or sets, or is null.</summary>
+    public HashSet<string>? TablesUsed { get; set; }
+
+    /// <inheritdoc cref="HiddenValues.Meets"/>
+    public void MeetsHidden(Type record, string path) => Hidden.Meets(record, path);
+
+    /// <summary>The handler reads a stored value. It may keep that value's faults, and pass them on.</summary>
+    public void Inherits(IReadOnlyList<ValueFault> faults)
+    {
+        if (faults.Count > 0)
+            (_storedFaults ??= []).UnionWith(faults.Select(fault => fault.Identity));
+    }
+
+    public bool IsNew(ValueFault fault) => _storedFaults?.Contains(fault.Identity) != true;
+
+    /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
+    /// <param name="own">The shape of that table or message in this release.</param>
+    /// <param name="replaced">The stored row that it replaces, or null.</param>
+    /// <param name="value">The row or the message.</param>
+    public void Writes(Shape own, Row? replaced, object value)
+    {
+        if (_hidden?.Copied(own, replaced, value) is { } path)
+            throw Fail(StoredJson.WouldLose(path));
+        if (_written.Contains<Shape>(own, ReferenceEqualityComparer.Instance))
+            return;
+        _written.Add(own);
+        RefuseMoves();
+    }
+
+    /// <summary>The handler removes a row in which a record has a hidden value.</summary>
+    public void RemovesHidden(Type record, string path)
+    {
+        Hidden.Removes(record, path);
+        RefuseMoves();
+    }
+
+    public void MissesRemoval(Row key) => (_missedRemovals ??= []).Add(key);
+
+    /// <summary>
+    /// Writes those as deletions, so that undoing an earlier deletion does not bring back a row that somebody has
+    /// removed on purpose since. They only use spare room, so no command fails because of them.
+    /// </summary>
+    /// <param name="otherBytes">The size of what the result has beside its rows.</param>
+    public void RecordMissedRemovals(long otherBytes)
+    {
+        foreach (var key in _missedRemovals ?? [])
+        {
+            if (rows.Changes.Find(key) is null
+                && rows.Changes.Bytes + otherBytes + TableResult.SizeOf(key) <= MaxResultBytes / 2)
+                rows.Put(Row.Key(key.Table, key.Name), FormerRow.Of(null));
+        }
+
+        _missedRemovals = null;
+    }
+
+    /// <summary>Records the <see cref="Obstacle"/>, and returns it for throwing.</summary>
+    public CommandFailedException Fail(CommandFailedException failure)
+    {
+        if (failure.Kind is { IsFromLibrary: false })
+            failure.Kind = null;                // the application has not written this reason
+        return Obstacle ??= failure;
+    }
+
+    /// <summary>The same for a request that needs another release of its sender, or the end of a migration.</summary>
+    public CommandFailedException RefuseOnAllNodes(string reason)
+    {
+        IsSameOnAllNodes |= Obstacle is null;
+        return Fail(TableFailure.NeedsUpgrade(reason));
+    }
+
+    /// <summary>The same for a request that waits for the switch of a migration.</summary>
+    public CommandFailedException Pause(string reason, int version)
+    {
+        IsPaused |= Obstacle is null;
+        return Fail(TableFailure.NotNow(PhaseOf(version) == MigrationPhase.Activated
+            ? $"{reason} until the migration of version {version} is complete"
+            : $"{reason} until version {version} is active. Finish the rollout, and run raft activate {version}"));
+    }
+
+    public MigrationPhase PhaseOf(int version) => TableJob.PhaseOf(version, Catalog, Jobs);
+
+    /// <summary>The same rows for a call whose failures and reads must not count.</summary>
+    public TableTransaction Aside() => new(rows, Before with { Binding = Binding, Jobs = Jobs });
+
+    /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
+    public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);
+
+    public void ThrowIfFailed()
+    {
+        rows.ThrowIfDiskFailed();
+        if (Obstacle is not null)
+            throw Obstacle;
+    }
+
+    /// <summary>Undoes a handler. A temporary obstacle stays, because it decides the outcome of the entry.</summary>
+    public void RollBack(RowChanges savepoint)
+    {
+        (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
+        Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
+        _written.Clear();
+        (_hidden, _missedRemovals, TablesUsed) = (null, null, null);
+    }
+
+    /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>
+    public Row? Charge(Row? row)
+    {
+        (_readRows, _readBytes) = (_readRows + 1, _readBytes + (row?.Value.Length ?? 0));
+
+        // A migration that splits a row sets one for each of its items. The size of its result limits that.
+        var mostRows = Copying is null ? TableLimits.ReadRows : 20 * TableLimits.ReadRows;
+        return IsInBackground || (_readRows <= mostRows && _readBytes <= TableLimits.ReadBytes)
+            ? row
+            : throw Fail(CommandFailedException.TooLarge(
+                $"the handler reads more than {mostRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
+                + "index or pages, or register a query with inBackground: true"));
+    }
+
+    /// <summary>The largest share that the handler has used of its limits for rows and bytes, from 0 to 1.</summary>
+    public double UsedShare => Math.Min(1, Math.Max(
+        Math.Max((double)_readRows / TableLimits.ReadRows, (double)_readBytes / TableLimits.ReadBytes),
+        (double)rows.Changes.Bytes / MaxResultBytes));
+
+    /// <summary>Fails if the result would be too large with some more bytes.</summary>
+    public void CheckSize(long more = 0)
+    {
+        if (rows.Changes.Bytes + more > MaxResultBytes)
+            throw Fail(CommandFailedException.TooLarge(
+                $"the rows, timers, effects and reply of the command have more than {MaxResultBytes} bytes "
+                + "(raft.max-command-size). Split the work into several commands"));
+    }
+
+    public (long Rows, long Bytes) SizeOf(StoredTable table) =>
+        SizeIn(rows.Find(MetaRows.Key(MetaKind.Size, table.Id)));
+
+    /// <summary>The job of an index that is not ready, or null.</summary>
+    public TableJob? BuildOf(TableIndex index) => Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id);
+
+    /// <summary>Adds, replaces or removes a row.</summary>
+    /// <param name="table">Its table.</param>
+    /// <param name="key">Its key in <see cref="TableHead.Data"/>.</param>
+    /// <param name="old">The row that has this key now, or null.</param>
+    /// <param name="next">The new one, whose JSON is complete; or null.</param>
+    public void Replace(BoundTable table, Row key, Row? old, TableRow? next)
+    {
+        if (table.Indexes.Length > 0)
+            new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
+        var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
+        rows.Put(row, FormerRow.Of(old));
+        if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
+        {
+            var sizeKey = MetaRows.Key(MetaKind.Size, table.Stored.Id);
+            var size = rows.Find(sizeKey);
+            var (count, bytes) = SizeIn(size);
+            count += old is null ? 1 : next is null ? -1 : 0;
+            rows.Put(
+                sizeKey.With(new CompactWriter(16).Number(count).Number(bytes + growth).Written), FormerRow.Of(size));
+        }
+
+        CheckSize();
+    }
+
+    public void SetJobs(IEnumerable<TableJob> jobs)
+    {
+        Jobs = [.. jobs];
+        rows.Put(MetaRows.Key(MetaKind.Jobs).With(TableJob.WriteAll(Jobs)));
+    }
+
+    /// <summary>Replaces a job, or removes it.</summary>
+    public void SetJob(TableJob job, TableJob? next) =>
+        SetJobs(Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
+
+    /// <summary>Gives an index a new id, so that its entries are erased and built again.</summary>
+    public void Rebuild(TableIndex index) =>
+        SetCatalog(Catalog.Next(Catalog.Root, Catalog.Indexes.Replace(index, index with { Id = 0 })));
+
+    /// <summary>Replaces the catalog. New indexes begin their builds, and what is gone is erased.</summary>
+    public void SetCatalog(TableCatalog next, bool hasBuiltIndexes = false)
+    {
+        var old = Catalog;
+        if (ReferenceEquals(old, next))
+            return;
+        Binding = new(next, Binding.Release);
+        if (next.Revision != old.Revision)
+            rows.Put(MetaRows.Key(MetaKind.Catalog).With(next.Write()));
+        if (CatalogFacts.RowOf(next) is { } facts)
+            rows.Put(facts);
+        var tables = old.Tables.ExceptBy(next.Tables.Select(table => table.Id), table => table.Id).ToList();
+        tables.ForEach(table => rows.Put(MetaRows.Key(MetaKind.Size, table.Id)));
+        List<TableJob> erasures =
+        [
+            .. tables.Select(table => new TableJob(JobKind.EraseTable, table.Id, table.Name)),
+            .. Only(old, next).Select(index => new TableJob(JobKind.EraseIndex, index.Id, index.Name)),
+        ];
+        var builds = Only(next, old).Where(index => !hasBuiltIndexes && SizeOf(Binding[index.Table].Stored).Rows > 0)
+            .Select(index => new TableJob(JobKind.Build, index.Id, index.Name));
+        SetJobs([.. Jobs.Where(job => !erasures.Exists(gone => gone.Id == job.Id)), .. builds, .. erasures]);
+        if (rows.Changes.Bytes > MaxResultBytes)
+            throw new CommandFailedException("the catalog of the tables would be larger than raft.max-command-size");
+
+        static IEnumerable<TableIndex> Only(TableCatalog one, TableCatalog other) =>
+            one.Indexes.ExceptBy(other.Indexes.Select(index => index.Id), index => index.Id);
+    }
+
+    private static (long Rows, long Bytes) SizeIn(Row? size)
+    {
+        var from = new CompactReader(size?.Value ?? default);
+        return (from.Number(), from.Number());
+    }
+
+    /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>
+    private void RefuseMoves()
+    {
+        if (_hidden?.Moved(_written) is { } path)
+            throw Fail(StoredJson.WouldLose(path));
+    }
+}

@@ -1,0 +1,59 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Catalog;
+
+/// <summary>A name that was given up brings its values back only to a rollback, or to a release that asks.</summary>
+public sealed class RemovalSpecs : TableBench
+{
+    public RemovalSpecs() => Load(Deploy<First>(), 1, _ => new("Ana", Bonus: 40));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_later_release_with_that_name_is_refused_and_a_rollback_is_not(bool addsName)
+    {
+        if (addsName)
+            Deploy<Second>((release, _) => release.Lacks("items.Bonus"));
+        else
+            Deploy<Bare>((release, _) => release.Lacks("items.Bonus"));
+        FinishChores();
+
+        Deploy<Third>();
+        Assert.StartsWith("'items.Bonus' was removed, and this release has it again", Engine.Mismatch);
+        var first = Deploy<First>();
+        Assert.Equal(40, Read(() => first[1].Bonus));
+        var third = Deploy<Third>((release, _) => release.Revives("items.Bonus"));
+        Assert.Equal(40, Read(() => third[1].Bonus));
+    }
+
+    [Fact]
+    public void After_a_drop_the_name_is_free_and_has_no_values()
+    {
+        Deploy<Bare>((release, _) => release.Lacks("items.Bonus"));
+        FinishChores();
+        Deploy<Bare>((release, _) => release.Drops("items.Bonus"));
+        Activate();
+
+        var third = Deploy<Third>((release, _) => release.Follows(2));
+
+        Assert.Equal(0, Read(() => third[1].Bonus));
+    }
+
+    [Fact]
+    public void The_catalog_and_a_declaration_keep_what_they_say_of_it()
+    {
+        Deploy<Second>((release, _) => release.Lacks("items.Bonus"));
+        Deploy<Third>((release, _) => release.Revives("items.Bonus"));
+
+        Assert.Equal([new Removal("items.Bonus", 3)], TableCatalog.Read(Engine.Catalog).Removals.ToList());
+        Assert.Equal(["items.Bonus"], TableSchema.Read(Engine.Schema.Write())!.Revived.ToList());
+    }
+
+    private sealed record First(string Name, int Bonus = 0);
+
+    private sealed record Bare(string Name);
+
+    private sealed record Second(string Name, int Level = 0);
+
+    private sealed record Third(string Name, int Level = 0, int Bonus = 0);
+}
