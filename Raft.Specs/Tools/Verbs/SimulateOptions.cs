@@ -48,6 +48,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether they also have a log backup.</summary>
     public bool History { get; private init; }
 
+    /// <summary>Whether generated programs with tables go through their releases.</summary>
+    public bool Programs { get; private init; }
+
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
 
@@ -95,6 +98,7 @@ internal sealed record SimulateOptions
         var byOrder = verb.Flag("--by-order", "With --slips: all nodes have raft.founders = none");
         var shard = verb.Flag("--shard-restore", "With operators who restore a shard while its hosts run and crash");
         var placement = verb.Flag("--placement", "With seven hosts in three zones that place the shards of a set");
+        var programs = verb.Flag("--programs", "With generated records and releases of tables, against a plain model");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
         var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
@@ -120,6 +124,7 @@ internal sealed record SimulateOptions
             ByOrder = byOrder(line),
             ShardRestore = shard(line),
             Placement = placement(line),
+            Programs = programs(line),
             Trace = trace(line),
             Record = record(line),
             Mutants = mutants(line) || mutant(line) is not null,
@@ -154,6 +159,8 @@ internal sealed record SimulateOptions
             throw new UsageException("--shard-restore takes only --seeds, --seed, --minutes and --trace");
         if (Placement && (Operator || others != new SimulateOptions { Placement = true }))
             throw new UsageException("--placement takes only --seeds, --seed, --minutes and --trace");
+        if (Programs && (Operator || others != new SimulateOptions { Programs = true }))
+            throw new UsageException("--programs takes only --seeds, --seed, --minutes and --trace");
         return Operator && others != new SimulateOptions { Journal = Journal }
             ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;

@@ -4,6 +4,7 @@ using Raft.Specs.Pure.Groups.Shards.Placement;
 using Raft.Specs.Pure.Groups.Shards.Restore;
 using Raft.Specs.Pure.Operations;
 using Raft.Specs.Pure.Operations.Slips;
+using Raft.Specs.Pure.Tables.Fixtures.Programs;
 using Raft.Testing.Simulation;
 using Spectre.Console;
 
@@ -47,6 +48,8 @@ internal static class SimulateVerb
             return ShardRestoreRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Placement)
             return PlacementRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
+        if (options.Programs)
+            return ProgramRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Operator)
             return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
@@ -78,7 +81,11 @@ internal static class SimulateVerb
         if (options.ShardRestore)
             return ShardRestoreTable.Run(options.Seed ?? 1, seeds, limit, Command);
         if (options.Placement)
-            return PlacementTable.Run(options.Seed ?? 1, seeds, limit, Command);
+            return EventsTable.Run(options.Seed ?? 1, seeds, limit, $"{Command} simulate --placement", seed =>
+                PlacementRun.Of(seed) is var run ? (seed, run.Events, run.Failure) : default);
+        if (options.Programs)
+            return EventsTable.Run(options.Seed ?? 1, seeds, limit, $"{Command} simulate --programs", seed =>
+                ProgramRun.Of(seed) is var run ? (seed, run.Events, run.Failure) : default);
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;

@@ -234,7 +234,7 @@ internal static partial class MutantList
             "if (_sessions.Find(entry) is CommandAnswer.NoSession known)"),
         new("keeps no answer for a retry", nameof(Applier),
             "if (answer is not (CommandAnswer.NeedsUpgrade or CommandAnswer.NotCommitted))\n"
-                + "            _sessions.Store(entry, answer);\n",
+                + "            _sessions.Store(entry, answer, keepsKind: LibraryLevel >= FeatureLevel.SafeDefaults);\n",
             ""),
         new("says not committed of what may be", nameof(ProposalQueue),
             "new CommandAnswer.Unknown(\"this node lost its leadership before the command was committed\")",

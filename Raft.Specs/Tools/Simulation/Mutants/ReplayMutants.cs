@@ -28,7 +28,7 @@ internal static class ReplayMutants
         new("a backup makes a changed past final", nameof(SnapshotManager),
             "wantsImage && _detached.AreNeeded", "wantsImage && _detached.AreWaiting"),
         new("an older release is not compared", nameof(ReleaseComparison),
-            "other.Level < own.Level", "other.Level == own.Level"),
+            "other.Level != own.Level", "other.Level == own.Level"),
         new("an older release outvotes a newer one", nameof(Differences), "member.Report.Level == like.Level && ", ""),
     ];
 }

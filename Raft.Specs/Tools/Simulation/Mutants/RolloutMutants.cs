@@ -15,9 +15,9 @@ internal static class RolloutMutants
         new("rollouts: a leader does not hand over for a default", nameof(TableHandlers),
             "is { } unknown && AwaitsHandover()", "is \"\" and var unknown") { Spec = nameof(HandoverSpecs) },
         new("rollouts: a leader hands over to any other release", nameof(ReleaseHandover),
-            "?.Includes(releases.Own) == true", "?.Sum is not null") { Spec = nameof(HandoverSpecs) },
+            "|| !names.Includes(releases.Own)", "") { Spec = nameof(HandoverSpecs) },
         new("rollouts: a leader hands over to its own release", nameof(ReleaseHandover),
-            "Count > releases.Own.Count", "Count >= releases.Own.Count") { Spec = nameof(HandoverSpecs) },
+            "Compare(member) > 0", "Compare(member) >= 0") { Spec = nameof(HandoverSpecs) },
         new("rollouts: a failed handover is repeated at once", nameof(ReleaseHandover),
             "Tries.Offered(next, now);", "") { Spec = nameof(HandoverSpecs) },
         new("rollouts: a priority hands the lead back", nameof(LeadershipTransfer),
@@ -32,6 +32,6 @@ internal static class RolloutMutants
         new("rollouts: an older timer waits for ever", nameof(TableHandlers),
             "if (cause == EntryCause.Client)", "if (cause != EntryCause.Tick)") { Spec = nameof(ForeignCommandSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
-            "UnseenValues.Mark(reply, tables.Unseen)", "reply") { Spec = Simulated },
+            "UnseenValues.Mark(reply, [.. tables.Hidden.Names])", "reply") { Spec = Simulated },
     ];
 }

@@ -36,9 +36,9 @@ internal static class ShortcutMutants
         new("shortcuts: a wrong row in memory is not noticed", nameof(RowStore<>),
             "found != claimed", "found == claimed") { Spec = Rows },
         new("shortcuts: a deleted new row uncovers a wrong one", nameof(RowStore<>),
-            "first.IsNew = false;", "first.IsNew = true;") { Spec = Rows },
+            "isStored && first != row", "isStored && first is null") { Spec = Rows },
         new("shortcuts: a result names a row of its own command as the former one", nameof(RowTransaction),
-            "Changes.Put(row)?.Former ?? present", "Changes.Put(row) is null ? present : present") { Spec = Rows },
+            "inherits: true", "inherits: false") { Spec = Rows },
         new("shortcuts: a former row is read past the uncommitted ones", nameof(RowTransaction),
             "FormerRow.Of(unapplied?.Find(row) ?? applied.Find(row))", "FormerRow.Of(applied.Find(row))")
         { Spec = Simulated },

@@ -15,7 +15,10 @@ internal static class TableMutants
         new("tables: a command misses uncommitted rows", nameof(TableEngine),
             "View, _unapplied.Rows, _deleted)", "View, null, _deleted)") { Spec = Simulated },
         new("tables: a query sees uncommitted rows", nameof(TableEngine),
-            "View, null, _deleted)", "View, _unapplied.Rows, _deleted)") { Spec = Simulated },
+            "null, _deleted), _applied) { OnWrongEntry", "_unapplied.Rows, _deleted), _applied) { OnWrongEntry")
+        {
+            Spec = Simulated,
+        },
         new("tables: an applied row hides a later uncommitted one", nameof(UnappliedResults),
             "Forget(first.Result)", "Rows = new()") { Spec = Commands },
         new("tables: a failed command keeps its rows", nameof(TableHandlers),
@@ -61,7 +64,7 @@ internal static class TableMutants
         new("tables: times with offsets sort by their local time", nameof(KeyBytes),
             "GetDateTimeOffset().UtcTicks", "GetDateTimeOffset().Ticks") { Spec = nameof(TableOrderSpecs) },
         new("tables: a repeated command runs again", nameof(TableHandlers),
-            "receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true });", "") { Spec = Simulated },
+            "receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true }, own);", "") { Spec = Simulated },
         new("tables: an expired receipt takes its successor along", nameof(Receipts),
             "tables.Rows.Put(SecondRow(EndOf(_old)));", "_old = null;") { Spec = Once },
     ];

@@ -1,0 +1,161 @@
+using System.Globalization;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Raft.Actors.Machines;
+using static Raft.Specs.Pure.Tables.Fixtures.Programs.GeneratedRelease;
+
+namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
+
+/// <summary>One build of a generated release. Its handlers reach the properties through their JSON.</summary>
+internal sealed class GeneratedMachine : RaftTableMachine
+{
+    /// <summary>The only failure that a handler means.</summary>
+    public const string Refused = "that key does not fit";
+
+    private readonly GeneratedRelease _release;
+    private readonly RaftTable _rows;
+    private readonly RaftTable<int, int> _even, _odd;
+
+    public GeneratedMachine(GeneratedRelease release, Flaw flaw)
+    {
+        (_release, Flaw, var plan) = (release, flaw, release.Plan);
+        _rows = (RaftTable)Call(nameof(Rows), [KeyTypeOf(plan), release.Row])!;
+        _even = Table<int, int>(plan.HasSplitCounts ? "even" : "counts");
+        _odd = plan.HasSplitCounts ? Table<int, int>("odd") : _even;
+        if (plan.HasSpareTable)
+            Table<int, string>("spare");
+        if (plan.Version - (plan.HasStep ? 1 : 0) is > 1 and var complete)
+            Succeeds(complete);
+        Array.ForEach(release.Unrelated, Unrelated);
+        Array.ForEach(release.Drops, path => Drop(plan.Version, path));
+        Array.ForEach(release.FirstDefaults, line => FirstDefault(line.Path, line.Value));
+        if (plan.Edit == Edit.Drop && release.Drops is [])
+            Drop(plan.Version, "nothing");      // the lines are not known yet
+        DeclareMigration(plan);
+        DeclareHandlers();
+    }
+
+    public Flaw Flaw { get; }
+
+    public GeneratedRelease Release => _release;
+
+    private TableAccess Access => _rows.Access;
+
+    private string[] Discards => Flaw == Flaw.NamesNoDiscard ? [] : _release.Discards;
+
+    private static Type KeyTypeOf(ReleasePlan plan) => plan.HasTextKeys ? typeof(string) : typeof(int);
+
+    private static int NumberOf(object key) => Convert.ToInt32(key, CultureInfo.InvariantCulture);
+
+    private object KeyOf(int key) => _release.Plan.HasTextKeys ? $"{key}" : key;
+
+    private RaftTable<int, int> CountsOf(int key) => key % 2 == 0 ? _even : _odd;
+
+    private void DeclareMigration(ReleasePlan plan)
+    {
+        var former = Flaw == Flaw.KeepsChangedIndex ? _release.FormerWithIndex : _release.Former;
+        if (plan.HasBack)
+            Call(nameof(Converts), [KeyTypeOf(plan), former, _release.Row]);
+        else if (plan.MigratesRows)
+            Call(nameof(Copies), [KeyTypeOf(plan.Previous!), former]);
+        string[] sources = plan.HasSplitCounts ? ["counts"] : ["even", "odd"];
+        foreach (var name in plan.Edit == Edit.SplitOrMerge ? sources : [])
+            Migrate(plan.Version, Former<int, int>(name), [_even, _odd], (key, count) => CountsOf(key).Set(key, count));
+    }
+
+    private void DeclareHandlers()
+    {
+        On(_release.Save, (key, save) => Set(key, save["Row"]!));
+        On(_release.Change, (key, edit) =>
+        {
+            var row = Get(key) ?? throw new CommandFailedException(Refused);
+            foreach (var (name, value) in edit["Patch"]!.AsObject().Where(one => one.Value is not null))
+                row[name] = value!.DeepClone();
+            Set(key, row);
+        });
+        On(_release.Bump, (key, _) => CountsOf(key).Set(key, CountsOf(key).GetValueOrDefault(key) + 1));
+        Call(nameof(Answers), [_release.Load, _release.Reply]);
+        Command((Remove remove) => Access.Remove(KeyOf(remove.Key)));
+        Command((Copy copy) =>
+        {
+            var row = Access.Contains(KeyOf(copy.To)) ? null : Access.Get(KeyOf(copy.From));
+            Access.Set(KeyOf(copy.To), row ?? throw new CommandFailedException(Refused));
+            return true;
+        });
+        Query((CountOf count) => CountsOf(count.Key).GetValueOrDefault(count.Key));
+        Query((Find find) =>
+        {
+            var row = Expression.Parameter(_release.Row);
+            var property = Expression.Property(row, find.Property);
+            var scan = Access.Seek([Expression.Lambda(property, row)])
+                .Narrow(new(BoundKind.At, ObjectOf(JsonNode.Parse(find.Json)!, property.Type), property.Type));
+            return scan.Positions().Select(one => NumberOf(scan.ItemAt<object, object>(one).Key)).Order().ToArray();
+        });
+    }
+
+    private JsonNode? Get(int key) => Access.Get(KeyOf(key)) is { } row ? JsonOf(row, _release.Row) : null;
+
+    private void Set(int key, JsonNode row) => Access.Set(KeyOf(key), ObjectOf(row, _release.Row));
+
+    private object ReplyFor(int key) => ObjectOf(
+        _release.Plan.Reply.View(new JsonObject
+        {
+            ["Row"] = Get(key),
+            ["Count"] = _release.Plan.RepliesWithCount ? CountsOf(key).GetValueOrDefault(key) : 0,
+        })!,
+        _release.Reply);
+
+    private object Converted(object old, Type type) =>
+        JsonOf(old, type) is var json && Flaw == Flaw.Throws && ReleasePlan.IsOdd(json)
+            ? throw new FormatException("odd")
+            : ObjectOf(_release.Plan.Convert(json), _release.Row);
+
+    private void On(Type command, Action<int, JsonNode> handler) =>
+        Call(nameof(Handles), [command, _release.Reply], handler);
+
+    private object? Call(string name, Type[] types, params object[] arguments) => GetType()
+        .GetMethod(name, BindingFlags.NonPublic | BindingFlags.Instance)!.MakeGenericMethod(types)
+        .Invoke(this, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+
+    private RaftTable<TKey, TRow> Rows<TKey, TRow>()
+        where TKey : notnull
+        where TRow : notnull => Table<TKey, TRow>("rows");
+
+    private void Converts<TKey, TOld, TRow>()
+        where TKey : notnull
+        where TOld : notnull
+        where TRow : notnull => Migrate(
+            _release.Plan.Version, (RaftTable<TKey, TRow>)_rows, (TOld old) => (TRow)Converted(old, typeof(TOld)),
+            row => (TOld)ObjectOf(_release.Plan.Back(JsonOf(row, typeof(TRow))), typeof(TOld)), Discards);
+
+    private void Copies<TKey, TOld>()
+        where TKey : notnull
+        where TOld : notnull => Migrate(
+            _release.Plan.Version, Former<TKey, TOld>("rows"), [_rows],
+            (key, old) => Access.Set(KeyOf(NumberOf(key)), Converted(old, typeof(TOld))), Discards);
+
+    private void Handles<TCommand, TReply>(Action<int, JsonNode> handler)
+        where TCommand : IRaftCommand<TReply> => Command((TCommand command) =>
+        {
+            var json = JsonOf(command, typeof(TCommand));
+            handler((int)json["Key"]!, json);
+            return (TReply)ReplyFor((int)json["Key"]!);
+        });
+
+    private void Answers<TQuery, TReply>()
+        where TQuery : IRaftQuery<TReply> =>
+        Query((TQuery query) => (TReply)ReplyFor((int)JsonOf(query, typeof(TQuery))["Key"]!));
+
+    [RaftType("remove")]
+    public sealed record Remove(int Key) : IRaftCommand<bool>;
+
+    [RaftType("copy")]
+    public sealed record Copy(int From, int To) : IRaftCommand<bool>;
+
+    [RaftType("count")]
+    public sealed record CountOf(int Key) : IRaftQuery<int>;
+
+    [RaftType("find")]
+    public sealed record Find(string Property, string Json) : IRaftQuery<int[]>;
+}

@@ -1,0 +1,167 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Raft.Actors.Machines;
+using Raft.Testing.Simulation;
+using static Raft.Specs.Pure.Tables.Fixtures.Programs.GeneratedRelease;
+
+namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
+
+/// <summary>
+/// Sends the requests of any release to any node. Each may be refused, but what is acknowledged or answered must agree
+/// with the <see cref="PlainModel"/>.
+/// </summary>
+internal sealed class ProgramCallers(EngineCluster cluster, Random random, Action<string> note)
+{
+    public const int Keys = 8;
+
+    public void SendAny(GeneratedRelease sender)
+    {
+        var (key, leader, plan) = (random.Next(Keys), cluster.Leader.Plan, sender.Plan);
+        switch (random.Next(10))
+        {
+            case < 4:
+                var row = Drawn(plan, key);
+                SendRow("save", sender, sender.Save, key, new() { ["Row"] = row }, model =>
+                    model.Set(plan, leader, key, row));
+                break;
+            case < 6:
+                var patch = plan.Patch.Draw(random)!.AsObject();
+                SendRow("edit", sender, sender.Change, key, new() { ["Patch"] = patch }, model =>
+                {
+                    var edited = leader.Row.View(model.RowFor(leader, key))!;
+                    foreach (var (name, value) in patch.Where(one => one.Value is not null))
+                        edited[name] = value!.DeepClone();
+                    return model.Set(leader, leader, key, edited);
+                });
+                break;
+            case < 8: Bump(sender, key, $"{key}-{random.Next(3)}"); break;
+            case 8:
+                var to = random.Next(Keys);
+                Remove(to);
+                Send("copy", new GeneratedMachine.Copy(key, to), typeof(bool), (model, _) =>
+                    model.Copy(leader, key, to));
+                break;
+            default: Remove(key); break;
+        }
+    }
+
+    public void Remove(int key) => Send(
+        "remove", new GeneratedMachine.Remove(key), typeof(bool),
+        (model, _) => model with { Rows = model.Rows.Remove(key) });
+
+    /// <summary>Returns whether the node has answered.</summary>
+    public bool Load(GeneratedRelease caller, EngineCluster.Node node, int key)
+    {
+        var model = cluster.ModelAt(node.Applied);
+        if (Ask("count", node, new GeneratedMachine.CountOf(key), typeof(int)) is int count
+            && count != model.Counts.GetValueOrDefault(key))
+            throw new CheckFailed(
+                $"{key} is counted {count} times, and the model has {model.Counts.GetValueOrDefault(key)}");
+        var reply = Ask("load", node, ObjectOf(new JsonObject { ["Key"] = key }, caller.Load), caller.Reply);
+        Compare(caller, reply, model.ReplyOf(node.Plan, key), model);
+        return reply is not null;
+    }
+
+    public void Find(EngineCluster.Node node)
+    {
+        var indexed = node.Plan.Row.Parts.Where(part => part.IsIndexed).ToList();
+        var property = indexed[random.Next(indexed.Count)];
+        var row = cluster.ModelAt(node.Applied).RowFor(node.Plan, random.Next(Keys));
+        if ((row?[property.Name] ?? property.Draw(random))?.ToJsonString() is not { } json
+            || Ask("find", node, new GeneratedMachine.Find(property.CodeName, json), typeof(int[])) is not int[] keys)
+            return;
+        var expected = cluster.ModelAt(node.Applied).Find(node.Plan, property, JsonNode.Parse(json));
+        if (!keys.SequenceEqual(expected))
+            throw new CheckFailed(
+                $"{property.Name} = {json} finds {string.Join(' ', keys)}, and the model {string.Join(' ', expected)}");
+    }
+
+    private static ReadOnlyMemory<byte> BytesOf(object request, Type reply) => RequestShapes
+        .Of(Bytes.Format!, request.GetType(), reply)
+        .Mark(Bytes.WriteJson(request, request.GetType(), Purpose.Command), describes: true);
+
+    /// <summary>
+    /// After the switch, the previous release has no promise left for what the migration has changed.
+    /// </summary>
+    private static void Compare(GeneratedRelease caller, object? reply, JsonObject source, PlainModel model)
+    {
+        if (reply is null || caller.Plan.Version < model.Version)
+            return;
+        var (got, expected) = (JsonOf(reply, caller.Reply), caller.Plan.Reply.View(source));
+        if (!JsonNode.DeepEquals(got, expected))
+            throw new CheckFailed(
+                $"a caller of release {caller.Number} gets {got.ToJsonString()} for {expected!.ToJsonString()}");
+    }
+
+    /// <summary>A new row, or the stored one with one other property, as a user saves a form.</summary>
+    private JsonNode Drawn(ReleasePlan sender, int key)
+    {
+        try
+        {
+            var part = sender.Row.Parts[random.Next(sender.Row.Parts.Length)];
+            if (random.Next(3) == 0 || sender.Row.View(cluster.Latest.RowFor(sender, key)) is not { } row)
+                return sender.Row.Draw(random)!;
+            row[part.Name] = part.Draw(random);
+            return row;
+        }
+        catch (KeyNotFoundException)
+        {
+            return sender.Row.Draw(random)!;
+        }
+    }
+
+    private void Bump(GeneratedRelease sender, int key, string id) => Send(
+        "bump", ObjectOf(new JsonObject { ["Id"] = id, ["Key"] = key }, sender.Bump), sender.Reply, (model, reply) =>
+        {
+            if (!model.Replies.ContainsKey(id))
+            {
+                model = model with { Counts = model.Counts.SetItem(key, model.Counts.GetValueOrDefault(key) + 1) };
+                model = model with { Replies = model.Replies.Add(id, model.ReplyOf(cluster.Leader.Plan, key)) };
+            }
+            else
+                note("a repeated request");
+            Compare(sender, reply, model.Replies[id], model);
+            return model;
+        });
+
+    private void SendRow(
+        string kind, GeneratedRelease sender, Type type, int key, JsonObject json, Func<PlainModel, PlainModel> change)
+    {
+        json["Key"] = key;
+        if (Bytes.Format!.Read("", Encoding.UTF8.GetBytes(json.ToJsonString()), type).Value is not { } command)
+            return;                             // the stored row has a value that this sender cannot hold
+        Send(kind, command, sender.Reply, (model, reply) =>
+        {
+            var next = change(model);
+            Compare(sender, reply, next.ReplyOf(cluster.Leader.Plan, key), next);
+            return next;
+        });
+    }
+
+    private void Send(string kind, object command, Type reply, Func<PlainModel, object?, PlainModel> change) =>
+        cluster.Propose(BytesOf(command, reply), (done, result) =>
+        {
+            note($"{kind} {result.Outcome}");
+            string[] meant = [GeneratedMachine.Refused, "has the same values", "already applied"];
+            if (result.Outcome == ResultOutcome.Failed && !meant.Any(done.Failure!.Contains))
+                throw new CheckFailed($"{kind} has failed: {done.Failure}");
+            return done.Failure is null
+                ? change(cluster.Latest, Bytes.ReadAnswer(done.Result, reply).Value)
+                : cluster.Latest;
+        });
+
+    private object? Ask(string kind, EngineCluster.Node node, object query, Type reply)
+    {
+        try
+        {
+            var value = Bytes.ReadAnswer(node.Engine.Query(BytesOf(query, reply)), reply).Value;
+            note($"{kind} {(value is null ? "refused" : "answered")}");
+            return value;
+        }
+        catch (CommandFailedException later) when (later.IsTemporary)
+        {
+            note($"{kind} refused");
+            return null;
+        }
+    }
+}

@@ -1,0 +1,202 @@
+using Raft.Actors.Machines;
+using Raft.Testing.Simulation;
+
+namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
+
+/// <summary>
+/// Takes a generated program through its releases. During each rollout, nodes and callers have either of two
+/// neighbouring releases and change between them, amid crashes, elections, snapshots and restores. Then a sound build
+/// must complete the version, and serve all rows.
+/// </summary>
+internal sealed class ProgramRun
+{
+    /// <summary>Building the types of a program takes longer than a run, so some seeds share one.</summary>
+    public const int SeedsOfAProgram = 5;
+
+    private const int StepsOfARollout = 100;
+
+    [ThreadStatic]
+    private static (int Seed, List<GeneratedRelease>? Releases) _lastProgram;
+
+    private readonly List<(byte[]? Image, int Entries)> _backups = [];
+    private readonly Action<string>? _trace;
+    private readonly Random _random;
+    private readonly EngineCluster _cluster;
+    private readonly ProgramCallers _callers;
+
+    private ProgramRun(int seed, GeneratedRelease first, Action<string>? trace)
+    {
+        (Seed, _trace, _random) = (seed, trace, new(seed));
+        _cluster = new(first, _random);
+        _callers = new(_cluster, _random, Note);
+    }
+
+    public int Seed { get; }
+
+    public string? Failure { get; private set; }
+
+    /// <summary>The edits, phases, faults and outcomes that it has reached.</summary>
+    public HashSet<string> Events { get; } = [];
+
+    public static ProgramRun Of(int seed, Action<string>? trace = null)
+    {
+        var releases = ReleasesOf(seed / SeedsOfAProgram);
+        var run = new ProgramRun(seed, releases[0], trace);
+        try
+        {
+            foreach (var release in releases)
+                run.RollOut(releases[Math.Max(0, release.Number - 1)], release);
+        }
+        catch (Exception wrong) when (wrong is CheckFailed or KeyNotFoundException)
+        {
+            run.Failure = wrong.Message;
+            trace?.Invoke(wrong.Message);
+        }
+
+        return run;
+    }
+
+    private static List<GeneratedRelease> ReleasesOf(int seed)
+    {
+        if (_lastProgram is (var known, { } releases) && known == seed)
+            return releases;
+        List<GeneratedRelease> all = [];
+        new ProgramGenerator(seed).Draw().ForEach(plan => all.Add(new(plan, all.LastOrDefault())));
+        _lastProgram = (seed, all);
+        return all;
+    }
+
+    private void Note(string what)
+    {
+        Events.Add(what);
+        _trace?.Invoke($"  {what}, led by release {_cluster.Leader.Machine.Release.Number}");
+    }
+
+    private void RollOut(GeneratedRelease old, GeneratedRelease next)
+    {
+        _trace?.Invoke($"release {next.Number}: {next.Plan.Edit} of {next.Plan.Subject?.Name}, {next.Plan.Flaw}");
+        Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}"]);
+        _backups.RemoveAll(backup => _cluster.ModelAt(backup.Entries).Version < old.Plan.Version);
+        for (var left = StepsOfARollout; left > 0; left--)
+            Step(old, next);
+        Complete(next);
+    }
+
+    private void Step(GeneratedRelease old, GeneratedRelease next)
+    {
+        var (node, either) = (_cluster.Nodes[_random.Next(3)], _random.Next(2) == 0 ? old : next);
+        switch (_random.Next(100))
+        {
+            case < 38: _callers.SendAny(either); break;
+            case < 54: _callers.Load(either, CaughtUp(node), _random.Next(ProgramCallers.Keys)); break;
+            case < 62: _callers.Find(CaughtUp(node)); break;
+            case < 74: Request(TableMessages.Request(TableRequestKind.Chore)); break;
+            case < 82:
+                var release = _random.Next(4) == 0 ? old : next;
+                _cluster.Start(node, release, release == next ? next.Plan.Flaw : Flaw.None);
+                Note($"a crash, or {(release == old ? "a rollback" : "an upgrade")}");
+                Declare(node);
+                break;
+            case < 86:
+                _cluster.Elect(node);
+                Note("an election");
+                break;
+            case < 89:
+                _backups.Add(EngineCluster.Snapshot(CaughtUp(node)));
+                Note("a snapshot");
+                break;
+            case < 90 when _backups.Count > 0:
+                var backup = _backups[_random.Next(_backups.Count)];
+                _backups.RemoveAll(later => later.Entries > backup.Entries);
+                _cluster.Restore(backup);
+                Note("a restore");
+                Array.ForEach(_cluster.Nodes, Declare);
+                break;
+            case < 94: Request(new ActivationRequest(next.Plan.Version, IsRehearsal: true).Write()); break;
+            case < 97 when Array.TrueForAll(_cluster.Nodes, one => one.Machine.Release == next):
+                Request(new ActivationRequest(next.Plan.Version, IsRehearsal: false).Write());
+                break;
+            default: CaughtUp(node).Engine.CheckIndexes(); break;
+        }
+    }
+
+    private EngineCluster.Node CaughtUp(EngineCluster.Node node)
+    {
+        if (_random.Next(3) > 0)
+            _cluster.Commit();
+        _cluster.CatchUp(node);
+        return node;
+    }
+
+    private void Declare(EngineCluster.Node node)
+    {
+        if (CaughtUp(node).Engine.Fit == TableFit.Undeclared)
+            Request(node.Engine.Declaration);
+        if (_random.Next(3) > 0)
+            CaughtUp(node).Engine.CheckIndexes();
+    }
+
+    private string? Request(ReadOnlyMemory<byte> request)
+    {
+        var (leader, failure) = (_cluster.Leader.Machine, default(string));
+        _cluster.Propose(request, (done, result) =>
+        {
+            failure = done.Failure;
+            var jobs = result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs).Select(row => row.Value);
+            foreach (var job in jobs.SelectMany(bytes => TableJob.ReadAll(bytes)))
+                Note(job.Phase is { } phase ? $"phase {phase}" : $"job {job.Kind}");
+            var version = result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Catalog)
+                .Select(row => TableCatalog.Read(row.Value).Version).FirstOrDefault();
+            if (version <= _cluster.Latest.Version)
+                return _cluster.Latest;
+            Note($"phase {MigrationPhase.Switched}");
+            return _cluster.Latest.Switch(leader.Release.Plan, leader.Flaw);
+        });
+        return failure;
+    }
+
+    private void Complete(GeneratedRelease release)
+    {
+        // The flawed build gets its chance first, with all nodes.
+        foreach (var flaw in new[] { release.Plan.Flaw, Flaw.None }.Distinct())
+        {
+            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw));
+            Settle();
+            if (Activate(release) is null || flaw != Flaw.None)
+                continue;
+            _cluster.Latest.Duplicates(release.Plan).ToList().ForEach(_callers.Remove);
+            if (Activate(release) is { } failure)
+                throw new CheckFailed($"a sound release cannot be activated: {failure}");
+        }
+
+        var keys = Enumerable.Range(0, ProgramCallers.Keys);
+        foreach (var (node, key) in _cluster.Nodes.SelectMany(_ => keys, ValueTuple.Create))
+        {
+            if (!_callers.Load(release, node, key))
+                throw new CheckFailed($"the row {key} cannot be read after the rollout: {node.Engine.Mismatch}");
+        }
+    }
+
+    private string? Activate(GeneratedRelease release)
+    {
+        var failure = Request(new ActivationRequest(release.Plan.Version, IsRehearsal: true).Write());
+        Settle();
+        failure ??= Request(new ActivationRequest(release.Plan.Version, IsRehearsal: false).Write());
+        Settle();
+        return failure;
+    }
+
+    private void Settle()
+    {
+        for (var left = 200; left > 0; left--)
+        {
+            Request(TableMessages.Request(TableRequestKind.Chore));
+            _cluster.Commit();
+            Array.ForEach(_cluster.Nodes, _cluster.CatchUp);
+            if (!_cluster.Leader.Engine.HasChore(0))
+                return;
+        }
+
+        throw new CheckFailed($"the background work does not end: {_cluster.Leader.Engine.Mismatch}");
+    }
+}

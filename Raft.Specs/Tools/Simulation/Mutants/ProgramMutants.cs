@@ -1,0 +1,41 @@
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Tables;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs that the generated programs must find: at least one for each law of their model.</summary>
+internal static class ProgramMutants
+{
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        // A read returns what was last set, and a search finds exactly the rows that match.
+        Of("a search trusts an index whose values change", nameof(SharedIndexes),
+            "if (!SortAlike(", "if (at < 0 && !SortAlike("),
+        Of("the copy misses a write", nameof(TableHandlers),
+            "MigrationCopy.In(release, tables)?.Follow(otherBytes);", ""),
+
+        // No value is replaced or ignored for lack of its property, and only what is named is discarded.
+        Of("an old leader ignores a chosen value", nameof(TableHandlers),
+            "cause == EntryCause.Client && foreign?.Chosen", "cause == EntryCause.Tick && foreign?.Chosen"),
+        Of("an old sender's default replaces a value", nameof(ForeignCommand),
+            "Assumed.Count > 0 &&", "Assumed.Count < 0 &&"),
+        Of("a copied row loses a hidden value", nameof(HiddenValues), "In(_read, target)", "null"),
+        Of("a migration discards what it has not named", nameof(MigrationCopy),
+            "discards?.Compare(migration.Source.JsonOf(old), converter.OldForm(next));", ""),
+        Of("a copy with a failing row is ready", nameof(MigrationCopy),
+            "else if (!done.Problems.IsEmpty)", "else if (done.Problems.Length < 0)"),
+
+        // A repeated request takes effect once, and its reply means the same.
+        Of("a new command forgets the ids of the old one", nameof(Receipts),
+            "tables.Catalog.Root.Find(old) : null", "tables.Catalog.Root.Find(old + old) : null"),
+        Of("a reply has a default for a stored value", nameof(CallerShapes),
+            "if (caller is null)", "if (own is not null || caller is null)"),
+
+        // Until the switch, the old release finds every byte that nobody has changed.
+        Of("Equals stands for the same stored value", nameof(RowConverter),
+            "StoredJson.AreEqual(stored, visible, isExact: true)", "before.Equals(seen)"),
+    ];
+
+    private static Mutant Of(string name, string type, string original, string replacement) =>
+        new($"programs: {name}", type, original, replacement) { Spec = nameof(ProgramSimulationSpecs) };
+}
