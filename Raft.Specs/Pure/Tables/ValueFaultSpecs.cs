@@ -159,7 +159,7 @@ public sealed class ValueFaultSpecs : Corrections.CorrectionBench
     /// <summary>The same line from an operator's hand is a new value.</summary>
     private void TakeBackDeletionOf(string row)
     {
-        var note = Correction.NoteOf(new UndoStep(7, 1000, "delete", [], []));
+        var note = Correction.NoteOf($"{new UndoStep(7, 1000, "delete", [], [])}");
 
         Assert.DoesNotContain(CorrectionOutcome.Applied, Correct(Line(Row(1, null, row))));
         Assert.Equal(
