@@ -26,6 +26,34 @@ public sealed class RemovalSpecs : TableBench
         Assert.Equal(40, Read(() => third[1].Bonus));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_release_that_lacks_a_name_and_has_a_later_one_has_given_it_up_without_a_line(bool leads)
+    {
+        Deploy<Bare>((release, _) => release.Has<int, int>("later"));
+        if (leads)
+            FinishChores();
+
+        Deploy<Third>((release, _) => release.Has<int, int>("later"));
+
+        Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
+        var first = Deploy<First>();
+        Assert.Equal(40, Read(() => first[1].Bonus));
+    }
+
+    [Fact]
+    public void A_rollback_gives_up_nothing()
+    {
+        Deploy<Third>();
+        Deploy<First>();
+        FinishChores();
+
+        Deploy<Third>((release, _) => release.Has<int, int>("later"));
+
+        Assert.Null(Engine.Mismatch);
+    }
+
     [Fact]
     public void After_a_drop_the_name_is_free_and_has_no_values()
     {
