@@ -11,13 +11,13 @@ namespace Raft.Actors.Machines;
 /// <param name="Ignored">
 /// Another one that it lacks, whose null or default may be meant to replace a value; or null.
 /// </param>
-/// <param name="Assumed">The properties that the sender lacks, each with the revision that has added it.</param>
-internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Shape Property, long Since)> Assumed)
+/// <param name="Assumed">The properties that the sender lacks.</param>
+internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed)
 {
     /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
     public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
     {
-        var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<(Shape, long)>());
+        var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<Lacked>());
         foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
         {
             foreach (var part in variant.Properties)
@@ -25,7 +25,7 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Sha
                 var isGiven = value.TryGetProperty(part.Name, out var given) && part.Since <= request.Revision;
                 var isKnown = variant.Own!.Find(part.Name) is not null;
                 if (isKnown && !isGiven)
-                    assumed.Add((part, AddedAt(part, variant) ?? long.MaxValue));
+                    assumed.Add(new(part, part.PathIn(variant.Path), AddedAt(part, variant) ?? long.MaxValue));
                 else if (!isKnown && isGiven)
                 {
                     ignored ??= part.PathIn(variant.Path);
@@ -42,7 +42,8 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Sha
     /// <param name="tables">The transaction.</param>
     /// <param name="before">Its changes before the handler.</param>
     /// <param name="migrations">Those of the leader's release.</param>
-    public void Check(TableTransaction tables, RowChanges before, DeclaredMigrations migrations)
+    /// <param name="trials">Runs the handler again.</param>
+    public void Check(TableTransaction tables, RowChanges before, DeclaredMigrations migrations, CommandTrials trials)
     {
         foreach (var row in tables.Rows.Changes.All.Where(one => one.Table == TableHead.Data && !one.IsDeleted))
         {
@@ -54,12 +55,12 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Sha
                 throw tables.Fail(TableFailure.NeedsUpgrade(
                     $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
                     + $"of {hidden}"));
-            if (Assumed.Count > 0
-                && (Replaced(StoredJson.Parse(old), StoredJson.Parse(TableRow.Of(row).Json), table.Row)
-                    ?? ReplacedInNewForm(tables, migrations, table.Stored.Name, replaced, row)) is { } erased)
+            if (Assumed.Count > 0 && FormsOf(tables, migrations, table)
+                    .Select(form => Replaced(form, replaced, row, trials)).FirstOrDefault(one => one is not null)
+                    is var (assumed, erased))
                 throw tables.RefuseOnAllNodes(
-                    $"the sender's release does not know {erased}, so the command would erase its stored value. Send "
-                    + "it from a process whose release has that property");
+                    $"the sender's release does not know {assumed}, so the command would erase the stored value of "
+                    + $"{erased}. Send it from a process whose release has that property");
         }
     }
 
@@ -92,37 +93,56 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<(Sha
     }
 
     /// <summary>Until a migration switches, commands have its new record, while the rows have the old one.</summary>
-    private string? ReplacedInNewForm(
-        TableTransaction tables, DeclaredMigrations migrations, string table, Row replaced, Row row)
+    private static IEnumerable<Func<Row, ILookup<string, StoredValue>?>> FormsOf(
+        TableTransaction tables, DeclaredMigrations migrations, BoundTable table)
     {
-        if (migrations.Pending(tables.Catalog).FirstOrDefault(one => one.Source.Name == table)
-                is not { Converter: { } converter, Version: var version }
-            || (converter.NewForm(tables, replaced), converter.NewForm(tables, row)) is not ({ } old, { } next))
+        yield return row => ValuesIn(StoredJson.Parse(table.Complete(TableRow.Of(row))), table.Row);
+        var name = table.Stored.Name;
+        if (migrations.Pending(tables.Catalog).FirstOrDefault(one => one.Source.Name == name)
+            is not { Converter: { } converter, Version: var version })
+            yield break;
+        var shape = tables.Binding.Release.At(version).DeclaredRoot.Find(name)!.Parts[1].AddedAt(1);
+        yield return row =>
+            converter.NewForm(tables, row) is { } json ? ValuesIn(json, new(shape with { Name = name }, shape)) : null;
+    }
+
+    /// <summary>The paths of an assumed property, and of a stored value that has changed because of it.</summary>
+    private (string Assumed, string Stored)? Replaced(
+        Func<Row, ILookup<string, StoredValue>?> valuesOf, Row old, Row next, CommandTrials trials)
+    {
+        if ((valuesOf(old), valuesOf(next)) is not ({ } had, { } all))
             return null;
-        var shape = tables.Binding.Release.At(version).DeclaredRoot.Find(table)!.Parts[1].AddedAt(1);
-        return Replaced(old, next, new(shape with { Name = table }, shape));
+        foreach (var has in all)
+        {
+            if (OnlyIn(had[has.Key], has) is [_, ..] lost && OnlyIn(has, had[has.Key]) is var gained
+                && Assumed.Find(one => HasItsName(one, lost, gained, has) || HasItsValue(one, gained, has))
+                    is { } cause)
+                return (cause.Path, has.Key);
+        }
+
+        return null;
+
+        // Handlers often store a null or a zero, so a trial decides. Without one, only a null passes.
+        bool HasItsValue(Lacked assumed, List<StoredValue> gained, IGrouping<string, StoredValue> has) =>
+            assumed.Property.Default is { } json
+            && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json)))
+            && trials.Of(next, assumed.Property)
+                .Select(row => row is null || valuesOf(row) is not { } other || OnlyIn(has, other[has.Key]) is not [])
+                .DefaultIfEmpty(json != "null").Contains(true);
     }
 
-    /// <summary>The path of a stored value that has changed, and may have done so because of an assumed one.</summary>
-    private string? Replaced(JsonElement old, JsonElement next, ShapePair shapes)
-    {
-        var had = ValuesIn(old, shapes);
-        return ValuesIn(next, shapes).FirstOrDefault(has => OnlyIn(had[has.Key], has) is [_, ..] lost
-            && Assumed.Exists(assumed => Explains(assumed, lost, OnlyIn(has, had[has.Key]), has)))?.Key;
-    }
-
-    /// <summary>The handler may store it under its own name, under a name that is as new, or as it is.</summary>
-    private static bool Explains(
-        (Shape Property, long Since) assumed, List<StoredValue> lost, List<StoredValue> gained,
-        IEnumerable<StoredValue> all)
+    /// <summary>The handler may store a property under its own name, or under one that is as new.</summary>
+    private static bool HasItsName(
+        Lacked assumed, List<StoredValue> lost, List<StoredValue> gained, IEnumerable<StoredValue> all)
     {
         var (stored, wasSet) = (lost[0], lost.Exists(one => !one.IsDefault));
         return stored.Property.Name == assumed.Property.Name
             ? gained.Count > 0 || (wasSet && all.Any(one => one.IsDefault))
-            : (wasSet && gained.Count > 0 && AddedAt(stored.Property, stored.Record) >= assumed.Since)
-                || (assumed.Property.Default is not (null or "null") and var json
-                    && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json))));
+            : wasSet && gained.Count > 0 && AddedAt(stored.Property, stored.Record) >= assumed.Since;
     }
+
+    /// <summary>A property of the request, with the revision that has added it.</summary>
+    internal sealed record Lacked(Shape Property, string Path, long Since);
 
     private sealed record StoredValue(JsonElement Json, Shape Property, ShapePlace Record)
     {

@@ -139,6 +139,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
+        var work = scope.PendingWork;
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
@@ -146,7 +147,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         if (cause == EntryCause.Client)
         {
-            foreign?.Check(tables, before, release.Migrations);
+            foreign?.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message));
             CallerShapes.Check(tables, caller, own);
             // A sender with version 0.8.0 may expect the hidden value in any record of the reply.
             if (message.SenderHash == 0 && tables.HasMetHidden
@@ -158,6 +159,15 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true }, own);
         return written;
     }
+
+    private CommandTrials TrialsOf(TableScope scope, PendingWork work, RowChanges before, StoredMessage command) =>
+        new(scope.Tables, before, command, (tables, variant) =>
+        {
+            using var own =
+                new TableScope(Handlers, tables, work, scope.Context) { Stamp = scope.Stamp, Leader = scope.Leader };
+            var handler = Handlers.OfCommand(variant.Name)!;
+            handler.Run(Read(tables.Binding, MessageKind.Command, variant, handler.Type));
+        });
 
     // A name without a handler could be anything, and would become a series of the metric.
     private void Ran(ReadOnlyMemory<byte> request, double usedShare)

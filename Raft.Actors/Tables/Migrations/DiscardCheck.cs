@@ -66,7 +66,7 @@ internal sealed class DiscardCheck
         bool IsUsed((JsonElement Value, ShapePlace Place) one)
         {
             var effects = OtherValues.For(one.Value, one.Place.Stored)
-                .Select(other => hasEffect(OtherValues.Replace(old, one.Value, other))).OfType<bool>();
+                .Select(other => hasEffect(OtherValues.Replace(old, [one.Value], other))).OfType<bool>();
             return effects.DefaultIfEmpty(true).Contains(true);
         }
 

@@ -8,6 +8,12 @@ internal static class OtherValues
 {
     private const int MostMembers = 8;
 
+    private static readonly string[] OfAnyType =
+    [
+        "1", "true", "\"x\"", "\"11111111-1111-1111-1111-111111111111\"", "\"2001-01-01T00:00:00Z\"", "\"2001-01-01\"",
+        "\"01:00:00\"", "[]",
+    ];
+
     /// <summary>The JSON of some values in the place of one.</summary>
     public static IEnumerable<string> For(JsonElement value, Shape shape)
     {
@@ -16,21 +22,30 @@ internal static class OtherValues
         {
             JsonValueKind.True or JsonValueKind.False => ["true", "false"],
             JsonValueKind.Number => ["0", "1", $"1{json.TrimStart('-')}"],
-            JsonValueKind.String when shape.Kind == ShapeKind.Enum =>
+            JsonValueKind.String or JsonValueKind.Null when shape.Kind == ShapeKind.Enum =>
                 shape.Parts.Take(MostMembers).Select(member => $"\"{JsonEncodedText.Encode(member.Name)}\""),
             JsonValueKind.String => [$"\"x{json[1..^1]}x\"", .. WithOtherDigits(json)],
+            JsonValueKind.Null => OfAnyType,
             _ => [],
         };
         return others.Append(shape.Default ?? json).Where(other => other != json).Distinct();
     }
 
-    /// <summary>Some JSON with one of its values replaced.</summary>
-    public static byte[] Replace(JsonElement whole, JsonElement value, string json)
+    /// <summary>Some JSON with a value in the place of some of its own, which are in their order.</summary>
+    public static byte[] Replace(JsonElement whole, IEnumerable<JsonElement> values, string json)
     {
-        var bytes = StoredJson.BytesOf(whole);
-        var old = StoredJson.BytesOf(value);
-        bytes.Overlaps(old, out var at);
-        return [.. bytes[..at], .. Encoding.UTF8.GetBytes(json), .. bytes[(at + old.Length)..]];
+        var rest = StoredJson.BytesOf(whole);
+        var bytes = new List<byte>();
+        foreach (var value in values)
+        {
+            if (!rest.Overlaps(StoredJson.BytesOf(value), out var at))
+                continue;
+            bytes.AddRange(rest[..at]);
+            bytes.AddRange(Encoding.UTF8.GetBytes(json));
+            rest = rest[(at + StoredJson.BytesOf(value).Length)..];
+        }
+
+        return [.. bytes, .. rest];
     }
 
     /// <summary>Dates, times and GUIDs stay valid if only a digit changes.</summary>

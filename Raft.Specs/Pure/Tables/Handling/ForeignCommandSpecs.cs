@@ -15,7 +15,7 @@ public sealed class ForeignCommandSpecs : TableBench
 
         var refused = Assert.Throws<CommandFailedException>(() => Send(new Save<OldPatient>(1, new("Anna", []))));
 
-        Assert.Contains("the sender's release does not know items.Allergy", refused.Message);
+        Assert.Matches("does not know command:save.Row.Allergy, .* value of items.Allergy", refused.Message);
         Assert.Equal([], refused.TooOld!);
         Assert.Equal(Ana with { Lines = [] }, Read(() => patients[1]));
     }
@@ -72,6 +72,35 @@ public sealed class ForeignCommandSpecs : TableBench
         Assert.Contains("items.Allergy", NeedsUpgrade(() => Send(new OldEdit(2, "Ben"))));
 
         Assert.Equal((null, "penicillin"), Read(() => (patients[1].Allergy, patients[2].Allergy)));
+    }
+
+    [Fact]
+    public void Neither_can_a_null_that_the_handler_stores_under_another_name()
+    {
+        DeployWith((Reworded edit, Patient old) => old with { Name = edit.Name, Allergy = edit.Avoid });
+
+        Assert.Contains("items.Allergy", NeedsUpgrade(() => Send(new OldEdit(1, "Anna"))));
+    }
+
+    [Fact]
+    public void A_handler_can_clear_a_value_that_does_not_come_from_what_the_sender_lacks()
+    {
+        var patients = DeployWith((Reworded edit, Patient old) => new(edit.Avoid ?? edit.Name, old.Lines));
+
+        Send(new OldEdit(1, "Anna"));
+
+        Assert.Equal(new("Anna", Ana.Lines), Read(() => patients[1]));
+    }
+
+    [Fact]
+    public void And_it_can_store_a_number_that_only_happens_to_be_the_default_of_that()
+    {
+        var patients = DeployWith((Counted edit, Patient old) => old with { Lines = [new("a", 0)] });
+        Send(new OldEdit(1, "Anna"));
+        Assert.Equal(0, Read(() => patients[1].Lines[0].Vat));
+
+        DeployWith((Counted edit, Patient old) => old with { Lines = [new("a", edit.Rate)] });
+        Assert.Contains("command:edit.Rate", NeedsUpgrade(() => Send(new OldEdit(1, "Anna"))));
     }
 
     [Fact]
@@ -132,6 +161,15 @@ public sealed class ForeignCommandSpecs : TableBench
             Set(patients, edit.Key, patients[edit.Key] with { Name = edit.Name, Allergy = edit.Allergy }));
     });
 
+    private RaftTable<int, Patient> DeployWith<TEdit>(Func<TEdit, Patient, Patient> change)
+        where TEdit : IRaftCommand<int>
+    {
+        var table = Deploy<Patient>(
+            (release, patients) => release.On((TEdit edit) => Set(patients, 1, change(edit, patients[1]))));
+        Do(() => table.Set(1, Ana));
+        return table;
+    }
+
     private RaftTable<int, OldPatient> DeployOld() => Deploy<OldPatient>((release, patients) =>
     {
         release.On((Save<OldPatient> save) => Set(patients, save.Key, save.Row));
@@ -163,6 +201,12 @@ public sealed class ForeignCommandSpecs : TableBench
 
     [RaftType("edit")]
     private sealed record OldEdit(int Key, string Name) : IRaftCommand<int>;
+
+    [RaftType("edit")]
+    private sealed record Reworded(int Key, string Name, string? Avoid = null) : IRaftCommand<int>;
+
+    [RaftType("edit")]
+    private sealed record Counted(int Key, string Name, int Rate = 0) : IRaftCommand<int>;
 
     [RaftType("edit")]
     private sealed record Edit(int Key, string Name, string? Allergy = null) : IRaftCommand<int>;
