@@ -43,6 +43,9 @@ internal static class FunctionPrints
 
     private static IEnumerable<string> UsedBy(MethodBase method, List<MethodBase> methods)
     {
+        // A compiled expression does not show its code.
+        if (method is DynamicMethod)
+            yield break;
         var types = method.DeclaringType?.GetGenericArguments();
         var own = method.IsGenericMethod ? method.GetGenericArguments() : null;
         foreach (var (code, operand, _) in Instructions.Read(method.GetMethodBody()?.GetILAsByteArray() ?? []))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Linq.Expressions;
 
 namespace Raft.Specs.Pure.Tables.Migrations;
 
@@ -14,6 +15,17 @@ public sealed class DiscardSpecs : TableBench
         DeployNew(old => Convert(old) with { Note = old.Note ?? "computed" }, Back);
 
         Assert.Empty(Try());
+    }
+
+    [Fact]
+    public void So_do_those_that_a_mapper_has_compiled_at_runtime()
+    {
+        Expression<Func<OrderV1, Order>> mapping = old => Convert(old);
+        DeployNew(mapping.Compile(), Back);
+
+        Activate();
+
+        Assert.Equal(2, Engine.Versions.Oldest);
     }
 
     [Fact]
