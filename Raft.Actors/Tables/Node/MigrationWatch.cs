@@ -46,7 +46,7 @@ internal sealed class MigrationWatch(
             return null;
         if (room.RefusalOfCopy(order.Version) is { } full)
             return new CommandAnswer.StateFull(full);
-        if (needed == 0 || copy is not null || order.IsRehearsal || node.Now < _beginAt - LookEvery)
+        if (needed == 0 || copy is not null || order.IsRehearsal || node.Now + LookEvery < _beginAt)
             return null;
 
         // A client of version 0.8.0 asks for the switch at once, and repeats that.

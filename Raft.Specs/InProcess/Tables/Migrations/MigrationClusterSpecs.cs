@@ -2,6 +2,7 @@ using Raft.Actors;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups;
+using Raft.Specs.Pure.Tables;
 using Raft.Testing;
 using static Raft.Specs.InProcess.Tables.UserTables;
 
@@ -59,6 +60,27 @@ public sealed class MigrationClusterSpecs : IDisposable
         Assert.Contains("Its copy is ready. Run raft activate 2", paused.Symptom.Advice);
         _ = users.Call(client => client.Activate(2));
         Assert.Equal("User { Email = ana@a.org }", users.Read(new Show(1)));
+    }
+
+    [Fact]
+    public void A_client_of_0_8_0_gets_its_copy_from_a_leader_that_has_only_known_that_of_a_later_version()
+    {
+        var users = new UserTables(_ward, nodes: 1);
+        users.Send(new Put(1, "ana@a.org"));
+        for (var starts = 0; starts < 2; starts++)
+            users.Deploy(TwoVersions, _ward.Leader);
+
+        var order = new ActivationRequest(2, IsRehearsal: false).Write();
+        var answer = Cluster.Wait(Cluster.Start(() => _ward.Leader.Group().Client.Execute(order, Ward.Limit)));
+
+        Assert.IsType<CommandAnswer.Committed>(answer);
+
+        static OpenTables TwoVersions() => Release(email => new User(email), (release, table) =>
+        {
+            release.Migrates(table, (User old) => old, user => user);
+            var tags = release.Has<string, int>("tags");
+            release.Copies(release.Had<int, int>("tags"), [tags], (key, tag) => tags.Set($"{key}", tag), version: 3);
+        });
     }
 
     [Fact]
