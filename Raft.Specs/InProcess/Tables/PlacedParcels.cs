@@ -104,7 +104,9 @@ internal static class PlacedParcels
             Declare(
                 weight => new MetricParcel(weight / 1000m),
                 parcels => (int)parcels.Seek(parcel => parcel.Kilos).Sum(parcel => parcel.Value.Kilos * 1000)),
-            (Parcel old) => old.Weight == failsAt ? throw new FormatException() : new MetricParcel(old.Weight / 1000m),
+            failsAt is null
+                ? new Func<Parcel, MetricParcel>(old => new(old.Weight / 1000m))
+                : old => old.Weight == failsAt ? throw new FormatException() : new(old.Weight / 1000m),
             back: parcel => new Parcel((int)(parcel.Kilos * 1000)));
 
         private RaftTable<int, TRow> Declare<TRow>(Func<int, TRow> create, Func<RaftTable<int, TRow>, int> count)

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors;
+using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Groups.Shards.Placement;
@@ -119,26 +120,40 @@ public sealed class PlacedTablesSpecs
         await Write(set, 0);
         await Client().Send(new Add(set.Accounts[1], 1, 1));
         (release.Migrates, release.FailsAt) = (true, 1);
-        await Restart();
+        await Restart(set, release);
 
         var failed = await Assert.ThrowsAsync<CommandFailedException>(() => Client().Activate(2));
 
         Assert.Matches("in bank-2, .*at -1,", failed.Message.ReplaceLineEndings(" "));
         Assert.True(await Client().Versions() is { Active: 1, ActiveInSome: 0 });
         release.Migrates = false;
-        await Restart();
+        await Restart(set, release);
         Assert.Equal(2, await Client().Read(new Weigh(set.Accounts[1])));
 
         IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+    }
 
-        async Task Restart()
-        {
-            await set.Stop(0, 1, 2);
-            await set.Start(0, 1, 2);
-            release.Pace(256);
-            await Write(set, 0);
-            await set.Settled();
-        }
+    /// <summary>A client of version 0.8.0 switches one shard after the other.</summary>
+    [Fact]
+    public async Task A_corrected_migration_is_activated_in_the_shards_that_have_not_switched()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        await Client().Send(new Add(set.Accounts[1], 1, 1));
+        (release.Migrates, release.FailsAt) = (true, 1);
+        await Restart(set, release);
+        var shards = await ((MachineClient)Client()).Groups(default);
+        await new VersionCalls(_ => Task.FromResult(shards.Take(1)), MachineClient.DefaultTimeout)
+            .Activate(2, onlyRehearses: false, default);
+
+        release.FailsAt = null;
+        await Restart(set, release);
+        await Client().Activate(2);
+
+        Assert.True(await Client().Versions() is { Active: 2, ActiveInSome: 0 });
+
+        IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
     }
 
     /// <summary>With one shard, the new host gets no replica at all.</summary>
@@ -219,6 +234,15 @@ public sealed class PlacedTablesSpecs
 
         Assert.Contains("no shard was changed", refusal.Message);
         Assert.True(await client.Versions() is { Active: 1, ActiveInSome: 0 });
+    }
+
+    private static async Task Restart(PlacedHosts set, Release release)
+    {
+        await set.Stop(0, 1, 2);
+        await set.Start(0, 1, 2);
+        release.Pace(256);
+        await Write(set, 0);
+        await set.Settled();
     }
 
     /// <summary>Writes through all hosts while the shards move. The background work takes only a few steps.</summary>

@@ -52,7 +52,15 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
 
         // One group rehearses as a part of its activation. Among several, a failure must not come after a success.
         if (refusal is null && Array.Exists(before, one => one.Fills is not null))
-            await Copy(all, version, cancel).ConfigureAwait(false);
+        {
+            // A shard that has switched would refuse the corrected function that the others need.
+            var isSet = all.Count > 1;
+            if (Array.Exists(before, one => one.Oldest < version))
+                all = [.. all.Where((_, at) => before[at].Oldest < version)];
+            var ready = await Copy(all, version, namesShard: isSet, cancel).ConfigureAwait(false);
+            if (isSet && !onlyRehearses && RefusalOfTables(version, ready) is { } meanwhile)
+                throw new RaftRequestException(meanwhile);
+        }
         else if (onlyRehearses || all.Count > 1)
         {
             foreach (var group in all)
@@ -77,7 +85,8 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
     }
 
     /// <summary>Has all groups copy their tables, and waits until each copy is ready at the same time.</summary>
-    private async Task Copy(List<RaftClient> all, int version, CancellationToken cancel)
+    private async Task<RaftVersions[]> Copy(
+        List<RaftClient> all, int version, bool namesShard, CancellationToken cancel)
     {
         var needed = new int[all.Count];
         for (var at = 0; at < all.Count; at++)
@@ -94,14 +103,14 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 var isOwn = copy.Version == needed[at] || state.Fills > 0;
                 if (isOwn && !copy.Failures.IsEmpty)
                     throw new CommandFailedException(
-                        (all.Count > 1 ? $"in {all[at].Group}, " : "") + CopyReport.Failure(copy.Failures));
+                        (namesShard ? $"in {all[at].Group}, " : "") + CopyReport.Failure(copy.Failures));
                 // The leader of another build has discarded it.
                 if (!isOwn)
                     needed[at] = await BeginCopy(all[at], version, cancel).ConfigureAwait(false);
             }
 
             if (isReady)
-                return;
+                return states;
             await Task.Delay(CopyPoll, all[0].Time, cancel).ConfigureAwait(false);
         }
     }
