@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text.Json;
 
 namespace Raft.Actors.Machines;
 
@@ -83,7 +84,7 @@ internal sealed class FieldSample
         var sample = new FieldSample();
         if (CountOf(value) is { } count)
             sample._collection = (count, ValueComparer.ComparerOf(value));
-        else if (value is IEnumerable || (value is not ValueType && IsForeign(value.GetType())))
+        else if (value is IEnumerable || (value is ValueType ? IsView(value) : IsForeign(value.GetType())))
             return null;
         foreach (var place in PlacesIn(value))
         {
@@ -128,6 +129,10 @@ internal sealed class FieldSample
             value.GetType().GetProperty(nameof(ICollection.Count))?.GetValue(value) as int?,
         _ => null,
     };
+
+    /// <summary>Its fields say where its data is, and a copy has it in another place.</summary>
+    private static bool IsView(object value) =>
+        value is JsonElement || value.GetType().Name is "Memory`1" or "ReadOnlyMemory`1";
 
     private static bool IsForeign(Type type) => type.Assembly == typeof(FieldSample).Assembly
         || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Akka";

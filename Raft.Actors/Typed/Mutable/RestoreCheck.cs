@@ -20,12 +20,16 @@ internal static class RestoreCheck
             before.GetValueOrDefault(now.Key) is { Identity: not null } own && !own.IsLike(now.Value)).Key;
 
     /// <summary>The path of a mutable object that two captures share, or null. It looks at the first items.</summary>
-    public static string? SharedPart(object one, object other)
+    public static string? SharedPart(object machine, object one, object other)
     {
+        // An array in a record is usually a value that never changes, but not one that is a field of the machine.
+        var arrays = StorableTypes.FieldsOf(machine.GetType()).Select(field => field.GetValue(machine))
+            .Where(value => value is Array { Length: > 0 }).ToHashSet(ReferenceEqualityComparer.Instance);
         var known = Parts(other, "", withItems: true).Select(part => part.Value)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return Parts(one, TypeNames.Show(one.GetType()), withItems: true)
-            .FirstOrDefault(part => known.Contains(part.Value) && ValueComparer.IsMutable(part.Value)).Path;
+            .FirstOrDefault(part => known.Contains(part.Value)
+                && (ValueComparer.IsMutable(part.Value) || arrays.Contains(part.Value))).Path;
     }
 
     private static IEnumerable<(string Path, object Value)> Parts(

@@ -348,7 +348,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
                 if (RestoreCheck.LostComparer(comparers, second) is { } path)
                     return $"{path} has another comparer after Restore. Pass it to each copy of the collection";
                 var again = second.Capture();
-                _shared = RestoreCheck.SharedPart(again, second.Capture());
+                _shared = RestoreCheck.SharedPart(second, again, second.Capture());
                 var difference =
                     isExact ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
                 if (difference is not null)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Machines;
 
@@ -45,6 +46,31 @@ public sealed class CaptureSpecs
             Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
     }
 
+    [Fact]
+    public void An_array_of_the_machine_is_mutable_too()
+    {
+        IStateMachine seats = new Seats();
+        var image = seats.Capture();
+
+        seats.Apply(seats.Write(new Go()));
+
+        Assert.Contains(
+            "Capture does not copy",
+            Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_part_of_a_buffer_or_of_a_document_equals_its_copy(bool isJson)
+    {
+        IStateMachine box = isJson
+            ? new Box<JsonElement>(JsonElement.Parse("""{"a":1,"b":2}""").GetProperty("b"))
+            : new Box<ReadOnlyMemory<byte>>(new byte[] { 1, 2, 3 }.AsMemory(1));
+
+        Assert.Null(Record.Exception(() => box.Image()));
+    }
+
     private static IStateMachine Used(Slip slip)
     {
         IStateMachine shop = new Shop(slip);
@@ -54,6 +80,34 @@ public sealed class CaptureSpecs
     }
 
     private sealed record Books(Dictionary<string, Account> Accounts, long Orders, List<string> Blocked);
+
+    private sealed class Seats : TypedMachine<Go, Go, long, long[]>
+    {
+        private long[] _sold = new long[500];
+
+        protected override long Apply(CommandContext context, Go command) => ++_sold[0];
+
+        protected override long Query(Go query) => _sold[0];
+
+        protected override long[] Capture() => _sold;
+
+        protected override void Restore(long[] state) => _sold = state;
+    }
+
+    private sealed class Box<T>(T first) : TypedMachine<Go, Go, long, List<T>>
+    {
+        private List<T> _items = [first];
+
+        protected override long Apply(CommandContext context, Go command) => 0;
+
+        protected override long Query(Go query) => 0;
+
+        protected override List<T> Capture() => [.. _items];
+
+        protected override void Restore(List<T> state) => _items = state;
+
+        protected override Box<T> CreateEmpty() => new(default!);
+    }
 
     private sealed class Account
     {
