@@ -12,8 +12,9 @@ internal sealed class SinceDefaults : IDescribedTypes
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
     private const byte Format = 0x80;
     private const int LongestValue = 100;
+    private const string Null = "null";
 
-    private readonly Dictionary<string, (string Name, string Json)> _byStoredPath = [];
+    private readonly Dictionary<string, Default> _byStoredPath = [];
     private readonly HashSet<Type> _seen = [];
     private readonly JsonFormat _format;
 
@@ -39,12 +40,20 @@ internal sealed class SinceDefaults : IDescribedTypes
         for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
         {
             var (path, first) = (from.Text(), from.Text());
-            if (_byStoredPath.TryGetValue(path, out var own) && own.Json != first)
-                return new Edit($"the default of {own.Name} was {first}, and is now {own.Json}");
+            if (_byStoredPath.TryGetValue(path, out var own) && own.Json != first && IsEdit(first, own))
+                return new Edit($"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}");
         }
 
         return null;
+
+        static string Short(string json) => json.Length > LongestValue ? $"{json[..LongestValue]}…" : json;
     }
+
+    /// <summary>The JSON of one value can vary: its type gets or loses a member, or a converter adds a nonce.</summary>
+    private bool IsEdit(string first, Default own) => first == Null || own.Json == Null
+        || (_format.Read("", Encoding.UTF8.GetBytes(first), own.Type).Value is { } value
+            ? !ValueComparer.AreIdentical(value, own.Value)
+            : StorableTypes.IsAtom(own.Value!.GetType()));
 
     private void Visit(Type declared, string path)
     {
@@ -78,25 +87,33 @@ internal sealed class SinceDefaults : IDescribedTypes
             Visit(subclass.DerivedType, $"{path}({subclass.TypeDiscriminator})");
         foreach (var member in contract.Properties.Where(one => one is { Get: not null, CustomConverter: null }))
         {
-            if (JsonContracts.VersionOf(member) > 1 && DefaultOf(contract, member) is { } json)
-                _byStoredPath[$"{path}.{member.Name}"] = ($"{TypeNames.Show(type)}.{member.Name}", json);
+            if (JsonContracts.VersionOf(member) > 1 && DefaultOf(contract, member) is { } found)
+                _byStoredPath[$"{path}.{member.Name}"] = found;
             Visit(member.PropertyType, $"{path}.{member.Name}");
         }
     }
 
-    /// <summary>Null for a default with parts, whose JSON also changes when its own type gets a member.</summary>
-    private string? DefaultOf(JsonTypeInfo contract, JsonPropertyInfo member)
+    private Default? DefaultOf(JsonTypeInfo contract, JsonPropertyInfo member)
     {
         object? value;
         if (JsonContracts.ParameterOf(member) is { HasDefaultValue: true } parameter)
             value = JsonContracts.DefaultOf(parameter);
         else if (!JsonContracts.TryInitialValue(contract, member, out value))
             return null;
-        if (value is not null && !StorableTypes.IsAtom(value.GetType()))
-            return null;
-        var json = value is null ? "null" : Encoding.UTF8.GetString(_format.WriteValue(value, member.PropertyType));
-        return json[..Math.Min(json.Length, LongestValue)];
+        try
+        {
+            var json = value is null || ValueComparer.IsDefaultArray(value)
+                ? Null
+                : Encoding.UTF8.GetString(_format.WriteValue(value, member.PropertyType, refusesNull: false));
+            return new($"{TypeNames.Show(contract.Type)}.{member.Name}", member.PropertyType, value, json);
+        }
+        catch (Exception refused) when (refused is not OutOfMemoryException)
+        {
+            return null;                        // a default is never stored, so a converter need not accept it
+        }
     }
+
+    private sealed record Default(string Name, Type Type, object? Value, string Json);
 
     private sealed record Edit(string Edits) : ITypeChanges
     {

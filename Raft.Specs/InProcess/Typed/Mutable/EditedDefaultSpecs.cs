@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
 using Raft.Testing;
@@ -40,6 +42,33 @@ public sealed class EditedDefaultSpecs
         }
     }
 
+    [Fact]
+    public void A_default_can_be_a_record_or_a_collection()
+    {
+        Assert.Contains("Rate was", EditsOf<Rated, OtherRate>());
+        Assert.Contains("Tags was", EditsOf<Rated, OtherTags>());
+        Assert.Contains("Rate was null", EditsOf<Unrated, Rated>());
+        Assert.Contains("is now null", EditsOf<Rated, Unrated>());
+    }
+
+    [Fact]
+    public void A_new_member_in_the_type_of_a_default_is_no_edit()
+    {
+        Assert.Null(EditsOf<Rated, WiderRate>());
+        Assert.Null(EditsOf<WiderRate, Rated>());
+    }
+
+    [Fact]
+    public void Nor_is_other_JSON_for_the_same_value() =>
+        Assert.Null(EditsOf<First, First>(new() { Converters = { new Salted() } }));
+
+    private static string? EditsOf<TBefore, TAfter>(JsonSerializerOptions? json = null)
+    {
+        return TypesOf<TAfter>().ChangesSince(TypesOf<TBefore>().DescribeTypes())?.Edits;
+
+        SinceDefaults TypesOf<T>() => SinceDefaults.Of(TypedBytes.ForJson(json).Format!, typeof(T), typeof(Go))!;
+    }
+
     private static TimeSpan Patience => TimeSpan.FromSeconds(10);
 
     private static TypedClient<Go, Go, long> ClientOf(TestNode node) => new(node.Group());
@@ -49,6 +78,51 @@ public sealed class EditedDefaultSpecs
     private sealed record Edited([Since(2)] int Vat = 21) : ISale;
 
     private sealed record Extended([Since(2)] int Vat = 19, [Since(3)] string? Note = null) : ISale;
+
+    private sealed record Rate(int Percent);
+
+    private sealed record NamedRate(int Percent, string Name = "usual");
+
+    private sealed record Rated
+    {
+        [Since(2)]
+        public Rate Rate { get; init; } = new(19);
+
+        [Since(2)]
+        public List<string> Tags { get; init; } = ["new"];
+    }
+
+    private sealed record Unrated([Since(2)] Rate? Rate = null);
+
+    private sealed record OtherRate
+    {
+        [Since(2)]
+        public Rate Rate { get; init; } = new(21);
+    }
+
+    private sealed record OtherTags
+    {
+        [Since(2)]
+        public List<string> Tags { get; init; } = [];
+    }
+
+    private sealed record WiderRate
+    {
+        [Since(2)]
+        public NamedRate Rate { get; init; } = new(19);
+    }
+
+    /// <summary>Writes other JSON each time, as an encryption does.</summary>
+    private sealed class Salted : JsonConverter<int>
+    {
+        private int _salt;
+
+        public override int Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            (int)(reader.GetInt64() % 1000);
+
+        public override void Write(Utf8JsonWriter writer, int value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue((++_salt * 1000L) + value);
+    }
 
     private sealed class Till<TSale>(Func<TSale> create) : TypedMachine<Go, Go, long, Dictionary<int, TSale>>
         where TSale : ISale
