@@ -24,7 +24,8 @@ public sealed record TypedCommand(object Command);
 
 /// <summary>
 /// Subscribes to the role of this node. The subscriber gets a <c>LeadershipChanged</c> with the present role at once,
-/// and one for each change. When the node stops, the last one has no leader.
+/// and one for each change. When the node stops, the last one has no leader. While the group is on hold, its leader
+/// shows as a follower without a leader, so that the subscriber's work rests.
 /// </summary>
 /// <param name="Subscriber">An actor of the node's process. Its subscriptions end when it stops.</param>
 public sealed record SubscribeToLeadership(IActorRef Subscriber);

@@ -21,7 +21,7 @@ public sealed class Leadership
     private readonly TimeProvider _time;
     private readonly ILoggingAdapter _log;
     private readonly RoleView _role;
-    private volatile LeadershipChanged _now;        // what the hooks have been told
+    private volatile LeadershipChanged _now;        // the last one that the watch has received
 
     internal Leadership(ActorSystem system, string group, NodeId node, IActorRef guardian, RoleView role)
     {
@@ -60,13 +60,15 @@ public sealed class Leadership
     /// </summary>
     internal Func<CancellationToken, Task<Leadership?>>? Next { get; init; }
 
+    private bool LeadsWork => IsLeader && !_role.IsOnHold;
+
     /// <summary>Sends the node's role to one actor as soon as it is known, and each change of it.</summary>
     internal void Follow(IActorRef actor) => _watch.Tell(new Follower(actor), ActorRefs.NoSender);
 
     /// <summary>
     /// Calls a hook each time this node becomes the leader, and at once if it is the leader now. The hooks run one
     /// after the other on a thread of the actor system, so a slow hook delays the others. The exception of a hook is
-    /// logged.
+    /// logged. While the group is on hold, its leader counts as a follower here and in <see cref="OnFollower"/>.
     /// </summary>
     /// <param name="hook">Gets the term.</param>
     /// <returns>Dispose of it to end the calls.</returns>
@@ -223,7 +225,7 @@ public sealed class Leadership
     private sealed record Hook(Leadership Of, Action<long> Call, bool IsLeaders)
         : INoSerializationVerificationNeeded, IDisposable
     {
-        public bool WasLeader { get; } = Of.IsLeader;
+        public bool WasLeader { get; } = Of.LeadsWork;
 
         public void Dispose() => Of._watch.Tell(new Unregister(this), ActorRefs.NoSender);
     }
@@ -241,6 +243,7 @@ public sealed class Leadership
         private readonly List<ChangeHook> _changeHooks = [];
         private readonly List<Waiter> _waiters = [];
         private readonly PlainLog _log = new(Context.GetLogger());
+        private LeadershipChanged _shown = view._now;       // to subscribers and hooks: a leader on hold does not lead
         private IActorRef? _follower;
         private bool _isKnown;
 
@@ -276,7 +279,7 @@ public sealed class Leadership
                 case Follower one:
                     _follower = one.Actor;
                     if (_isKnown)
-                        _follower.Tell(view._now);
+                        _follower.Tell(_shown);
                     break;
                 case Hook hook: Add(hook); break;
                 case ChangeHook hook: _changeHooks.Add(hook); break;
@@ -295,10 +298,14 @@ public sealed class Leadership
             if (changed.Group != before.Group || changed.Node != before.Node)
                 return;
             (view._now, _isKnown) = (changed, true);
-            _follower?.Tell(changed);
+            var wasLeader = _shown.Role == NodeRole.Leader;
+            _shown = changed.Role == NodeRole.Leader && view._role.IsOnHold
+                ? changed with { Role = NodeRole.Follower, Leader = null }
+                : changed;
+            _follower?.Tell(_shown);
             if (changed.Leader != before.Leader)
                 _changeHooks.ToList().ForEach(hook => Call(() => hook.Call(changed.Leader)));
-            if (changed.Role == NodeRole.Leader != (before.Role == NodeRole.Leader))
+            if (_shown.Role == NodeRole.Leader != wasLeader)
                 _hooks.FindAll(IsDue).ForEach(hook => Call(() => hook.Call(changed.Term)));
             foreach (var waiter in _waiters.FindAll(w => w.Holds(changed)))
                 waiter.Done.TrySetResult(true);
@@ -308,7 +315,7 @@ public sealed class Leadership
         {
             _hooks.Add(hook);
             // This actor can be behind the node, and must not report a role that had ended before the call.
-            if (IsDue(hook) && (hook.IsLeaders == hook.WasLeader || hook.IsLeaders == view.IsLeader))
+            if (IsDue(hook) && (hook.IsLeaders == hook.WasLeader || hook.IsLeaders == view.LeadsWork))
                 Call(() => hook.Call(view._now.Term));
         }
 
@@ -320,7 +327,7 @@ public sealed class Leadership
                 _waiters.Add(waiter);
         }
 
-        private bool IsDue(Hook hook) => hook.IsLeaders == (view._now.Role == NodeRole.Leader);
+        private bool IsDue(Hook hook) => hook.IsLeaders == (_shown.Role == NodeRole.Leader);
 
         private void Call(Action hook)
         {

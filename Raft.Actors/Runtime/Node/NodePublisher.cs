@@ -128,6 +128,7 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
             _link.History = replica.Ledger.History is { } own ? new(own.Id, replica.Ledger.DataEpoch)
                 : replica.Founding is { KnowsHistory: true, HeardHistory: not 0 and var heard } ? new(heard, null)
                 : null;
+        var wasOnHold = _link.Role.IsOnHold;
         if (hasNewMembers)
         {
             _link.Members = _members = replica.Ledger.Configuration;
@@ -142,7 +143,12 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
         var isMember = replica.Ledger.Configuration.IsMember(replica.Self);
         var now = (role, isPreVote, term, leader, replica.IsElectionPlanned, isMember);
         if (now == _published)
+        {
+            if (wasOnHold != _link.Role.IsOnHold)
+                _groupEvents.Publish(_link.Role.Now!);      // the hold starts and stops the work of subscribers
             return;
+        }
+
         _published = now;
         var changed = new LeadershipChanged(setup.Group, replica.Self, role, term, leader)
         {

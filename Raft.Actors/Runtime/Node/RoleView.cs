@@ -10,12 +10,14 @@ internal sealed class RoleView
     private volatile LeadershipChanged? _now;
     private volatile CancellationTokenSource? _leading;
     private volatile Period? _period;
-    private bool _isOnHold;
+    private volatile bool _isOnHold;
 
     /// <summary>The role after the last turn, or null before the first.</summary>
     public LeadershipChanged? Now => _now;
 
     public bool IsLeader => _now?.Role == NodeRole.Leader;
+
+    public bool IsOnHold => _isOnHold;
 
     /// <summary>
     /// Is cancelled unless the node leads. Its callbacks run on the node's thread, so users never get this token.

@@ -110,6 +110,27 @@ public sealed class GroupActorSpecs : TestKit
     }
 
     [Fact]
+    public void Subscribers_and_hooks_do_not_lead_while_the_group_is_on_hold()
+    {
+        using var cluster = new RaftTestCluster(node => node.Start("bank", () => new Bank()), nodes: 1);
+        var (group, calls) = (cluster.WaitForLeader().Group(), new List<string>());
+        group.Node.Tell(new SubscribeToLeadership(TestActor));
+        using var leads = group.Leadership.OnLeader(_ => calls.Add("leads"));
+        cluster.Advance(Second);
+
+        cluster.Wait(group.Client.Hold(Second));
+        cluster.Advance(Second);
+        using var rests = group.Leadership.OnFollower(_ => calls.Add("rests"));
+        cluster.Advance(Second);
+        cluster.Wait(group.Client.ReleaseHold(Second));
+        cluster.Advance(Second);
+
+        Assert.Equal(["leads", "rests", "leads"], calls);
+        foreach (var role in new[] { NodeRole.Leader, NodeRole.Follower, NodeRole.Leader })
+            Assert.Equal(role, ExpectMsg<LeadershipChanged>().Role);
+    }
+
+    [Fact]
     public void The_actor_of_the_document_pays_once_a_minute_on_whichever_node_leads()
     {
         using var cluster = new RaftTestCluster(node =>
