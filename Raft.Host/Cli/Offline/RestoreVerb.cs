@@ -87,7 +87,7 @@ internal sealed class RestoreVerb : Verb
         var at = _at.Of(line) ?? throw new UsageException(
             $"{_backup.FileOf(line)} is a folder, so add --at with a time, a position or latest");
         if (!_online.IsAsked(line))
-            _offline.Plan(line);                // a slip in the options must not show only after the long work
+            NodeOf(line);                       // a slip in the options must not show only after the long work
         return HistoryFolder.With(
             line, _backup.FileOf(line),
             folder => folder.BackupAt(folder.Choose(_offline.GroupOf(line), line.GetValue(_history)), at),
@@ -108,7 +108,7 @@ internal sealed class RestoreVerb : Verb
                 $"it is a backup of the {set.Parts.Count} shards of {set.Name}. Use --group {set.Name}, or name one");
         if (_online.IsAsked(line))
             throw new UsageException(OnlineRestore.NeedsShard(set.Name));
-        var (node, count, only) = (_offline.Plan(line), set.Parts.Count, line.GetValue(_shards));
+        var (node, count, only) = (NodeOf(line), set.Parts.Count, line.GetValue(_shards));
         var chosen = ShardNumbers.Of(only, count);
         var parts = set.Parts.Where(one => chosen.Contains(one.Shard.Index)).ToList();
         BackupOptions.Check(line, set);
@@ -136,7 +136,7 @@ internal sealed class RestoreVerb : Verb
             return await _online.Run(
                 line, _offline.GroupOf(line), backup, line.GetValue(_history), line.GetValue(_dryRun),
                 line.GetValue(_json));
-        var node = _offline.Plan(line);
+        var node = NodeOf(line);
         if (node.Store is null)
             RefuseMisfit(line, node, backup, progress);
         else if (BackupContents.OfStore(backup, progress) is null)
@@ -154,6 +154,20 @@ internal sealed class RestoreVerb : Verb
             WriteError(line, $"{node.Group} is one of {count} shards, and the folder still lacks "
                 + ShardPlace.Names(missing));
         return Report(line, report, new() { ["index"] = backup.Index }, $"everything up to {backup.Index}");
+    }
+
+    private StoppedNode NodeOf(ParseResult line)
+    {
+        try
+        {
+            return _offline.Plan(line);
+        }
+        catch (UsageException wrong) when (!_offline.AreGiven(line) && _offline.GroupOf(line) is not null)
+        {
+            throw new UsageException(
+                "to restore on a stopped node, add --config with its settings. To restore one shard on running hosts, "
+                + $"add --nodes: a restore does not use ${ClientVerb.NodesVariable} ({wrong.Message})");
+        }
     }
 
     private void RefuseMisfit(ParseResult line, StoppedNode node, Backup backup, StepProgress progress) =>
@@ -181,7 +195,7 @@ internal sealed class RestoreVerb : Verb
     {
         if (_online.IsAsked(line))
             throw new UsageException(OnlineRestore.NeedsShard(null));
-        var node = _offline.Plan(line);
+        var node = NodeOf(line);
         var secret = node.Raft.Secret;
         if (node.Store is null)
             throw new InvalidDataException("it is a snapshot of etcd, which only the store can restore");

@@ -56,6 +56,15 @@ public sealed class RestoreVerbSpecs : IDisposable
     }
 
     [Fact]
+    public async Task Without_a_place_for_the_data_both_kinds_of_restore_are_named()
+    {
+        var done = await CliRun.Run("restore", Path.Combine(Released, "backup.raft"), "--group", "bank-5");
+
+        Assert.Equal(2, done.Code);
+        Assert.Contains("add --nodes: a restore does not use $RAFT_NODES", done.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Verify_checks_the_zeros_and_the_hash_that_etcdctl_saves_after_a_backup()
     {
         var data = await File.ReadAllBytesAsync(Path.Combine(Released, "backup.raft"));
