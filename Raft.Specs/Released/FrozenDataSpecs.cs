@@ -114,7 +114,7 @@ public sealed class FrozenDataSpecs
         File.ReadLines(Path.Combine(folder, file)).Chunk(2).Select(
             two => $"{two[0]} {two[1].Replace(" Witness = ReplayWitness ", " Digest = ReplayDigest ")}");
 
-    private static void CopyDatabases(string from, string to)
+    internal static void CopyDatabases(string from, string to)
     {
         foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
         {
