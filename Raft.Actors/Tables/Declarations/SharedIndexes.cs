@@ -57,8 +57,10 @@ internal sealed class SharedIndexes
         var pass = _pass;
         pass.IsComplete = read(tables =>
         {
-            if (_table.FormIn(tables.Catalog) != TableForm.Converted || tables.Binding.Fit != TableFit.Fits)
+            if (_table.FormIn(tables.Catalog) != TableForm.Converted)
                 return true;
+            if (tables.Binding.Fit != TableFit.Fits)
+                return false;                   // the view is from before this release's declaration
             var (count, bytes) = (0, 0);
             foreach (var row in tables.Rows.WithPrefix(TableHead.Data, PrefixIn(tables), pass.Cursor))
             {
