@@ -33,6 +33,9 @@ internal sealed class MigrationWatch(
 
     long ILeaderInputs.SpareBytes => long.MaxValue;
 
+    private bool IsAboutToRaiseLevel =>
+        node.Role.Replica.Levels.Refuse(new(0, FeatureLevel.SafeDefaults), isNewLeader: false) is null;
+
     /// <summary>The leader's refusal of an activation that is not ready, or null.</summary>
     public CommandAnswer? Refuse(ActivationRequest order)
     {
@@ -42,8 +45,12 @@ internal sealed class MigrationWatch(
             : null;
         if (copy is { Phase: MigrationPhase.Copying } && !order.IsRehearsal)
             return new CommandAnswer.NotCommitted($"the {copy} is still running");
-        if (copy is { Phase: not MigrationPhase.Failed } || !tables.HasSafeDefaults)
+        if (copy is { Phase: not MigrationPhase.Failed })
             return null;
+        if (!tables.HasSafeDefaults)
+            return needed > 0 && IsAboutToRaiseLevel
+                ? new CommandAnswer.NotCommitted("the leader is still raising the feature level after an upgrade")
+                : null;
         if (room.RefusalOfCopy(order.Version) is { } full)
             return new CommandAnswer.StateFull(full);
         if (needed == 0 || copy is not null || order.IsRehearsal || node.Now + LookEvery < _beginAt)
