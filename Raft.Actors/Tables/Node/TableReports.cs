@@ -82,14 +82,20 @@ internal static class TableReports
     {
         if (state.Binding.Fit != TableFit.Fits || PausedBy(state.Binding, release) is not [.., var last] paused)
             yield break;
+
+        // A set shows one advice for all shards with the same sentence.
+        var phase = TableJob.PhaseOf(last.Version, state.Binding.Catalog, state.Jobs);
         yield return new(
-            ProblemCode.TablesPaused, null, $"Requests for {NamesOf(paused)} wait for version {last.Version}.")
+            ProblemCode.TablesPaused, null,
+            $"Requests for {NamesOf(paused)} wait for version {last.Version}"
+                + (phase == MigrationPhase.Ready ? ", whose copy is ready."
+                    : phase == MigrationPhase.Failed ? ", whose copy has failed." : "."))
         {
-            Advice = TableJob.PhaseOf(last.Version, state.Binding.Catalog, state.Jobs) switch
+            Advice = phase switch
             {
                 MigrationPhase.Activated => "They continue when its migration has ended: see raft tables.",
-                MigrationPhase.Ready => $"Its copy is ready. Run raft activate {last.Version}, or roll back.",
-                MigrationPhase.Failed => "Its copy has failed. Roll back, or deploy a corrected release.",
+                MigrationPhase.Ready => $"Run raft activate {last.Version}, or roll back.",
+                MigrationPhase.Failed => "Roll back, or deploy a corrected release.",
                 _ => $"Finish the rollout, and run raft activate {last.Version}. Or roll back.",
             },
         };

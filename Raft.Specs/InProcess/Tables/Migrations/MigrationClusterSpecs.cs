@@ -57,7 +57,7 @@ public sealed class MigrationClusterSpecs : IDisposable
 
         var paused = Assert.Single(Cluster.WaitForLeader().Group().Problems());
         Assert.Equal(ProblemCode.TablesPaused, paused.Code);
-        Assert.Contains("Its copy is ready. Run raft activate 2", paused.Symptom.Advice);
+        Assert.Matches("copy is ready. Run raft activate 2", $"{paused.Symptom.Sentence} {paused.Symptom.Advice}");
         _ = users.Call(client => client.Activate(2));
         Assert.Equal("User { Email = ana@a.org }", users.Read(new Show(1)));
     }
