@@ -2,7 +2,6 @@ using Raft.Actors;
 using Raft.Actors.Protocol;
 using Raft.Specs.InProcess.Runtime.Node;
 using Raft.Specs.InProcess.Runtime.Storage;
-using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes;
 

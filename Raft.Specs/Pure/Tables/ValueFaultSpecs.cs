@@ -160,6 +160,7 @@ public sealed class ValueFaultSpecs : Corrections.CorrectionBench
     private void TakeBackDeletionOf(string row)
     {
         var note = Correction.NoteOf($"{new UndoStep(7, 1000, "delete", [], [])}");
+        FinishChores();
 
         Assert.DoesNotContain(CorrectionOutcome.Applied, Correct(Line(Row(1, null, row))));
         Assert.Equal(

@@ -20,9 +20,10 @@ public sealed class HistorySimulationSpecs
 
         string[] always =
         [
-            "a restored position", "a refused position", "a restored time", "a refused time", "an ambiguous time",
+            "a restored position", "a refused position", "a restored time", "a refused time",
             "a gap", "a deleted log file", "an undone command", "a later write", "a later version",
             "a time that a wrong clock has jumped over and back",
+            .. SpecRun.NightlySize<string[]>([], ["an ambiguous time"]),
         ];
         Assert.Empty(SpecRun.MutantSize(["a restored position"], always).Except(seen));
     }

@@ -244,12 +244,22 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
         {
             Rate = Value(Added.Rate, given.Rate, row.Rate, 19),
             Nick = Value(Added.Nick, given.Nick, row.Nick, 0),
-            Mail = Value(Added.Mail, given.Mail, row.Mail, false),
+            Mail = IsIgnored() ? null : Value(Added.Mail, given.Mail, row.Mail, false),
         };
 
         // An edit has properties of its own, so a leader cannot tell the default of an older sender from a choice.
         T Value<T>(Added property, T chosen, T before, T inEdit) => intent.Sender.HasFlag(property) ? chosen
             : intent.Kind == Kind.Edit && leader.HasFlag(property) ? inEdit : before;
+
+        // These releases name what they lack with Unrelated. So without a handover, a leader ignores its default.
+        bool IsIgnored()
+        {
+            if (intent.Kind != Kind.Edit || !intent.Sender.HasFlag(Added.Mail) || leader.HasFlag(Added.Mail)
+                || (given.Mail, row.Mail) != (false, null))
+                return false;
+            Misunderstood++;
+            return true;
+        }
     }
 
     private sealed record Intent(Added Sender, Kind Kind, int Key, Person Values);
