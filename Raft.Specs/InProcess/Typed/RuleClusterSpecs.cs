@@ -83,7 +83,7 @@ public sealed class RuleClusterSpecs
     public void A_wrong_index_entry_on_all_nodes_starts_a_rebuild_and_stops_none(int nodes, bool hasRow)
     {
         using var ward = new Ward($"entry-{Guid.NewGuid():N}");
-        var users = new UserTables(ward, nodes, first: () => UserTables.Release(UserTables.Address.Of, Declare));
+        var users = new UserTables(ward, nodes, first: () => UserTables.Release(Hosted.Of, Declare));
         users.Send(new UserTables.Put(1, "ana@old"));
         users.Send(new UserTables.Put(2, "bob@old"));
         users.Send(new Forget());
@@ -97,7 +97,7 @@ public sealed class RuleClusterSpecs
         Assert.All(ward.Cluster.Nodes, node => Assert.False(node.Group().Stopped.IsCompleted));
         Assert.Single(ward.Cluster.Log, line => line.Contains("index users:Domain has an entry that does not match"));
 
-        static void Declare(OpenTables release, RaftTable<int, UserTables.Address> table)
+        static void Declare(OpenTables release, RaftTable<int, Hosted> table)
         {
             release.Answers((UserTables.Owner query) => table.Seek(user => user.Domain).At(query.Email).Single().Key);
             release.On((Forget _) =>
@@ -120,6 +120,11 @@ public sealed class RuleClusterSpecs
 
     [RaftType("forget")]
     private sealed record Forget : IRaftCommand<int>;
+
+    private sealed record Hosted([RaftIndex] string Domain)
+    {
+        public static Hosted Of(string email) => new(email.Split('@')[1]);
+    }
 
     [RaftType("rule-visit")]
     private sealed record Visit(DateTime At, List<string> Tags, Dictionary<string, string> Notes);
