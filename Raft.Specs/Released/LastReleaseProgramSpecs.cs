@@ -50,10 +50,14 @@ public sealed class LastReleaseProgramSpecs
             ["Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Actors/Persistence", "Raft.Specs/TestKit"]);
         Folders.Copy(Path.Combine((await Release.Last.Build()).Source, "Raft.Actors", "samples"), folder.Path);
         Array.ForEach(Directory.GetFiles(folder.Path, "packages.lock.json", SearchOption.AllDirectories), File.Delete);
+
+        // Two steps of the changelog: a setting is gone, and the schema file is accepted once.
+        foreach (var file in Directory.GetFiles(folder.Path, "appsettings*.json", SearchOption.AllDirectories))
+            File.WriteAllLines(file, File.ReadAllLines(file).Where(line => !line.Contains("keepDiskReserve")));
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(folder.Path, "packages")}"];
 
         await folder.Dotnet(["build", "Wallets", .. options]);
         foreach (var specs in (string[])["Warehouse.Specs", "InMemory.Specs", "Accounts.Specs"])
-            Assert.Contains("Passed!", await folder.Dotnet(["test", specs, .. options]));
+            Assert.Contains("Passed!", await folder.Dotnet(["test", specs, "-e", "RAFT_SCHEMA=accept", .. options]));
     }
 }
