@@ -12,6 +12,7 @@ internal sealed class HiddenValues(TableSchema schema)
     private readonly Dictionary<Type, string> _removed = [], _read = [];
     private readonly SortedSet<Row> _keysRead = new(Row.Order);
     private readonly Dictionary<object, Row> _rowsRead = new(ReferenceEqualityComparer.Instance);
+    private readonly RecordOrigins _origins = new();
     private List<(Type Record, string Path)>? _reading;
 
     /// <summary>The paths of the hidden values in the rows that the handler has read or set.</summary>
@@ -39,18 +40,23 @@ internal sealed class HiddenValues(TableSchema schema)
         var row = read();
         _reading = null;
         _keysRead.Add(key);
-        foreach (var (record, path) in found)
+        foreach (var (record, path) in found.DistinctBy(one => one.Record))
+        {
             (_read[record], _read[converted ?? record], _rowsRead[row]) = (path, path, key);
+            _origins.Add(row, record);
+            _origins.Add(row, converted ?? record);
+        }
+
         return row;
     }
 
     public void Removes(Type record, string path) => _removed.TryAdd(record, path);
 
     /// <summary>The path of a value that is lost because its row has moved to one of some tables or messages.</summary>
-    public string? Moved(IEnumerable<Shape> written) => written.Select(target => In(_removed, target))
-        .FirstOrDefault(path => path is not null);
+    public string? Moved(IEnumerable<Shape> written) => written
+        .Select(target => In(_removed, target, _ => true)).FirstOrDefault(path => path is not null);
 
-    /// <summary>The same for a copy: any write but the update of a row that the handler has read.</summary>
+    /// <summary>The same for a copy of a record that the handler has read, unless it updates that row.</summary>
     /// <param name="target">The table or the message.</param>
     /// <param name="replaced">The stored row that it replaces, or null.</param>
     /// <param name="value">What it writes.</param>
@@ -58,9 +64,9 @@ internal sealed class HiddenValues(TableSchema schema)
         replaced is not null && _keysRead.Contains(replaced)
         && Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) == 0
             ? null
-            : In(_read, target);
+            : In(_read, target, type => _origins.MayBeCopied(value, type));
 
-    private static string? In(Dictionary<Type, string> records, Shape target) => records.Count == 0 ? null
-        : target.Flatten().Select(part => records.GetValueOrDefault(part.Source ?? typeof(void)))
-            .FirstOrDefault(path => path is not null);
+    private static string? In(Dictionary<Type, string> records, Shape target, Func<Type, bool> counts) =>
+        records.Count == 0 ? null : target.Flatten().Select(part => part.Source ?? typeof(void))
+            .Where(type => records.ContainsKey(type) && counts(type)).Select(type => records[type]).FirstOrDefault();
 }

@@ -143,7 +143,9 @@ public sealed class ForeignCommandSpecs : TableBench
         Assert.Contains("items.Allergy", NeedsUpgrade(() => Do(() => patients.Set(3, patients[1]))));
         NeedsUpgrade(() => Do(() => patients.Set(2, patients[2] is not null ? patients[1] : null!)));
         NeedsUpgrade(() => Do(() => Machine.Later(new Save<OldPatient>(3, patients[1]))));
+        NeedsUpgrade(() => Do(() => patients.Set(3, patients[1] with { Lines = [] })));
         Do(() => patients.Set(3, patients[2]));
+        Do(() => patients.Set(4, new($"{patients[1].Name}'s son", [])));
         Do(() => Array.ForEach([1, 2], key => patients.Set(key, patients[key] with { Name = "edited" })));
     }
 
