@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -105,6 +106,11 @@ internal sealed class CatalogBinding
     /// <summary>The catalog with the additions of this release.</summary>
     public TableCatalog Declared { get; }
 
+    /// <summary>The revision of the latest stored property that this release has, if it lacks any; or null.</summary>
+    public long? KnowsUpTo => LatestKnown.Value;
+
+    private StrongBox<long?> LatestKnown => field ??= new(FindLatestKnown());
+
     /// <summary>
     /// The same with what it records when it leads: its replies, removals and <see cref="CatalogFacts"/>.
     /// </summary>
@@ -142,4 +148,10 @@ internal sealed class CatalogBinding
                 ? "the catalog of the tables does not have this node's release yet"
                 : $"this node's release would misread the tables: {Mismatch}");
     }
+
+    private long? FindLatestKnown() => Catalog.Tables
+        .SelectMany(table => ReplyFit.Pairs(Catalog.Root.Find(table.Name), Schema.Root.Find(table.Name), ""))
+        .Where(two => two.One is not null).ToList() is var parts && parts.Exists(two => two.Other is null)
+        ? parts.Max(two => two.Other is null ? 0 : two.One!.Since)
+        : null;
 }

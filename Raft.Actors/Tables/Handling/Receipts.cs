@@ -134,7 +134,8 @@ internal sealed class Receipts(
         var from = new CompactReader(_old!.Value);
         from.Number();                          // its end
         var (revision, json, reply) = (from.Number(), from.Blob(), from.Blob());
-        var (hash, stored) = (from.Complete ? 0 : from.Number(), new StoredReply(tables, revision));
+        var hash = from.Complete ? 0 : from.Number();
+        var stored = new StoredReply(tables, revision, from.Complete ? revision : Math.Min(revision, from.Number()));
         var hasShapes = hash != 0 && command.SenderHash != 0;
         if (!IsRepetitionOf(json, revision))
             throw Reused(IsContinued ? "with other values, or as the command that it replaces" : "with other values");
@@ -168,6 +169,8 @@ internal sealed class Receipts(
         value.Number(revision).Blob(asHash ? HashAt(revision) : command.Json.Span).Blob(reply.Span);
         if (shapes is not null)
             value.Number(StoredReply.Register(tables, shapes));
+        if (shapes is not null && !tables.HasMetHidden && tables.Binding.KnowsUpTo is { } known)
+            value.Number(known);
         tables.Rows.Put(key.With(value.Written), FormerRow.Of(_old));
     }
 

@@ -5,7 +5,8 @@ namespace Raft.Actors.Machines;
 /// <summary>Checks that the reply in a receipt still means what it meant.</summary>
 /// <param name="tables">The transaction.</param>
 /// <param name="revision">The catalog's revision when the reply was stored.</param>
-internal sealed class StoredReply(TableTransaction tables, long revision)
+/// <param name="seenUpTo">Each property of a later revision had its default in the rows behind the reply.</param>
+internal sealed class StoredReply(TableTransaction tables, long revision, long seenUpTo)
 {
     private CatalogBinding Binding => tables.Binding;
 
@@ -32,12 +33,11 @@ internal sealed class StoredReply(TableTransaction tables, long revision)
     /// <summary>Why a caller would misread a reply of a shape, or null.</summary>
     public string? Misfit(Shape caller, Shape stored)
     {
-        // A property that was added later still had its default.
         var properties =
             from table in Binding.Catalog.Tables
             let shape = Binding.Catalog.Root.Find(table.Name)!
             from part in shape.Flatten()
-            select (part, part.Since > Math.Max(revision, shape.Since));
+            select (part, part.Since > Math.Max(seenUpTo, shape.Since));
         return ReplyFit.Misfit(caller, stored, new(properties)) ?? ReplyFit.Pairs(caller, stored, "")
             .Where(two => two is { One: not null, Other: not null } && IsReused(two.One.Name))
             .Select(two => $"its {two.One!.Name} has been dropped since").FirstOrDefault();

@@ -80,6 +80,25 @@ public sealed class ReplyShapeSpecs : TableBench
     }
 
     [Fact]
+    public void A_repetition_gets_a_default_in_an_old_leaders_reply_only_if_its_row_had_that()
+    {
+        Quotes<Plain>();
+        Load(Quotes<Taxed>(), 2, key => new(key, key == 1 ? 19 : 7));
+        Quotes<Plain>();
+        Send(new Quote<Plain>("1"));
+        Send(new Quote<Plain>("2"));
+
+        Quotes<Taxed>();
+
+        Assert.Equal(new(1, 19), Send(new Quote<Taxed>("1")));
+        Assert.Contains("expects Vat", Fails(() => Send(new Quote<Taxed>("2"))));
+
+        RaftTable<int, T> Quotes<T>()
+            where T : notnull =>
+            Deploy<T>((release, items) => release.On((Quote<T> quote) => items[quote.Id == "1" ? 1 : 2]));
+    }
+
+    [Fact]
     public void A_command_that_replaces_another_shares_its_ids_with_it_also_after_a_rollback()
     {
         Replies(1);
