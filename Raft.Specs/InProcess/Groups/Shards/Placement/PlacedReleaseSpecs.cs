@@ -148,6 +148,7 @@ public sealed class PlacedReleaseSpecs
         };
         if (!isPlaced)
             hosts.Settings["autopilot:replicas"] = "0";
+        hosts.Settings["compareInterval"] = "0s";       // otherwise the other class's empty state is outvoted
         await hosts.Start(0, 1, 2);
         await Wait.For("the bootstrap", () => hosts.Raft("bootstrap", "--timeout", "4m"), result => result.Code == 0);
         await Wait.Until("all vote", () =>
