@@ -10,7 +10,7 @@ set "DOTNET_NOLOGO=1"
 set "DOTNET_CLI_TELEMETRY_OPTOUT=1"
 
 where dotnet >nul 2>nul || (
-  echo raft: the .NET 10 SDK is needed, and there is no dotnet command here: https://dotnet.microsoft.com/download 1>&2
+  echo raft: the .NET 11 SDK is needed, and there is no dotnet command here: https://dotnet.microsoft.com/download 1>&2
   exit /b 3
 )
 
@@ -21,7 +21,7 @@ if /i "%VERB%"=="help" set "ABOUT=%~2"
 set "PROJECT=Raft.Host"
 for %%v in (test trace) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs"
 for %%v in (simulate chaos fuzz check-history measure docs) do if /i "%ABOUT%"=="%%v" set "PROJECT=Raft.Specs\Tools"
-set "ASSEMBLY=%HERE%%PROJECT%\bin\Release\net10.0\%PROJECT:\=.%.dll"
+set "ASSEMBLY=%HERE%%PROJECT%\bin\Release\net11.0\%PROJECT:\=.%.dll"
 if /i "%~2"=="--help" goto help_verb
 if /i "%VERB%"=="build" goto build_verb
 if /i "%VERB%"=="publish" (
@@ -52,7 +52,7 @@ set "FILTER=%FILTER%|FullyQualifiedName~%~2"
 goto next_name
 :run_pure
 call :build Raft.Specs\Pure || exit /b 3
-dotnet test "%HERE%Raft.Specs\Pure\bin\Release\net10.0\Raft.Specs.Pure.dll" --nologo --filter "%FILTER%" -- RunConfiguration.TreatNoTestsAsError=true
+dotnet test "%HERE%Raft.Specs\Pure\bin\Release\net11.0\Raft.Specs.Pure.dll" --nologo --filter "%FILTER%" -- RunConfiguration.TreatNoTestsAsError=true
 exit /b %ERRORLEVEL%
 
 :build_verb
@@ -74,7 +74,7 @@ exit /b %ERRORLEVEL%
 rem The stamp has the start time of the last successful build. If a source is newer, the project is built again.
 :build
 set "STAMP=%HERE%%1\obj\raft.stamp"
-if exist "%STAMP%" if exist "%HERE%%1\bin\Release\net10.0\*.deps.json" (
+if exist "%STAMP%" if exist "%HERE%%1\bin\Release\net11.0\*.deps.json" (
   powershell -NoProfile -Command ^
     "$at = (Get-Item -LiteralPath $env:STAMP).LastWriteTimeUtc; Set-Location -LiteralPath $env:HERE;" ^
     "$newer = Get-ChildItem Raft.Host, Raft.Actors, Raft.Specs, hocon, Directory.*, global.json -Recurse |" ^

@@ -50,7 +50,7 @@ public sealed class WatchSpecs
     private static List<JsonElement> Events(HostProcess watch, string name) =>
     [
         .. watch.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .Where(change => change.GetProperty("event").GetString() == name),
     ];
 

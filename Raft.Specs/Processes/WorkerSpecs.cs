@@ -53,7 +53,7 @@ public sealed class WorkerSpecs : IDisposable
             <Project Sdk="Microsoft.NET.Sdk.Worker">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <RestorePackagesPath>packages</RestorePackagesPath>

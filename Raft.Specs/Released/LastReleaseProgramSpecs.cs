@@ -51,13 +51,15 @@ public sealed class LastReleaseProgramSpecs
         Folders.Copy(Path.Combine((await Release.Last.Build()).Source, "Raft.Actors", "samples"), folder.Path);
         Array.ForEach(Directory.GetFiles(folder.Path, "packages.lock.json", SearchOption.AllDirectories), File.Delete);
 
-        // The changelog's steps: errors have more fields, a setting is gone, and the schema file is accepted once.
+        // The changelog's steps: the fields of errors, a removed setting, the framework, and the schema file.
         var schemas = Path.Combine("Warehouse", "ValueSchemas.cs");
         File.Copy(
             Path.Combine(Repository.Root, "Raft.Actors", "samples", schemas), Path.Combine(folder.Path, schemas),
             overwrite: true);
         foreach (var file in Directory.GetFiles(folder.Path, "appsettings*.json", SearchOption.AllDirectories))
             File.WriteAllLines(file, File.ReadAllLines(file).Where(line => !line.Contains("keepDiskReserve")));
+        foreach (var file in Directory.GetFiles(folder.Path, "*.csproj", SearchOption.AllDirectories))
+            File.WriteAllText(file, File.ReadAllText(file).Replace("net10.0", "net11.0", StringComparison.Ordinal));
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(folder.Path, "packages")}"];
 
         await folder.Dotnet(["build", "Wallets", .. options]);

@@ -15,10 +15,12 @@ rm -rf "$folder"
 git clone -q --shared --no-checkout "$repository" "$folder"
 cd "$folder"
 git checkout -q "$commit"
+# It is built with today's SDK, and runs on today's runtime.
+cp "$repository/global.json" .
 build() {
     AkkaVersion=1.5.75 AkkaSource=packages \
         dotnet build "$1" -c Release -v q --nologo -o "$folder/$2" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false \
-        -p:CopyLocalLockFileAssemblies=true
+        -p:CopyLocalLockFileAssemblies=true -p:RollForward=Major -p:RestoreLockedMode=false
 }
 # The packages with their dependencies, with which ProductBuild compiles programs.
 build Raft.Specs/TestKit packages

@@ -2,7 +2,7 @@
 # One node of a cluster. Built from the root of the repository:
 #   docker build --file hocon/docker/Dockerfile --tag raft-host:0.9.0 .
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends clang && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY .editorconfig Directory.Build.props Directory.Packages.props global.json LICENSE ./
@@ -12,7 +12,7 @@ COPY hocon/ hocon/
 RUN sh Raft.Host/Native/publish.sh
 
 # This image has OpenSSL and a user that is not root, and no .NET.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0 AS node
+FROM mcr.microsoft.com/dotnet/runtime-deps:11.0 AS node
 COPY --from=build /source/artifacts/raft /usr/local/bin/raft
 COPY --from=build /source/artifacts/LICENSE /source/artifacts/THIRD-PARTY-NOTICES.txt /usr/share/doc/raft/
 COPY hocon/ /etc/raft/

@@ -70,12 +70,12 @@ internal sealed class EntryRows
         foreach (ref var row in chunk)
             length += row.IsSmall ? row.Payload.Length : 0;
         var free = GC.AllocateUninitializedArray<byte>(length).AsMemory();
-        foreach (ref var row in chunk)
+        for (var at = 0; at < chunk.Length; at++)
         {
-            if (!row.IsSmall)
+            if (chunk[at] is not { IsSmall: true } row)
                 continue;
             row.Payload.CopyTo(free);
-            row = row with { Payload = free[..row.Payload.Length] };
+            chunk[at] = row with { Payload = free[..row.Payload.Length] };
             free = free[row.Payload.Length..];
         }
     }

@@ -153,9 +153,9 @@ internal sealed class ContainerClient(
         var options = json;
         if (JsonSerializer.IsReflectionEnabledByDefault)
             (options ??= JsonSerializerOptions.Default).MakeReadOnly(populateMissingResolver: true);
-        return (JsonTypeInfo<T>)(options ?? throw new InvalidOperationException(
+        return (options ?? throw new InvalidOperationException(
             "reflection is off for JSON: pass the options of a JsonSerializerContext to ReplicatedContainers"))
-            .GetTypeInfo(typeof(T));
+            .GetTypeInfo<T>();
     }
 
     private Task<ReadAnswer> Read(ContainerFrame query, CancellationToken cancel) =>

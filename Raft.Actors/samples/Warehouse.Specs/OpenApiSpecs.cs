@@ -1,4 +1,4 @@
-using System.Net.Http.Json;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
 
@@ -65,8 +65,8 @@ public sealed class OpenApiSpecs
         var root = described.DeepClone();
         root["$defs"] = document["components"]!["schemas"]!.DeepClone();
         var schema = JsonSchema.FromText(root.ToJsonString().Replace("#/components/schemas/", "#/$defs/"));
-        var body = JsonNode.Parse(await response.Content.ReadAsStringAsync());
+        var body = JsonElement.Parse(await response.Content.ReadAsStringAsync());
         Assert.True(schema.Evaluate(body).IsValid, $"{route} has returned {body}, which is no {described}");
-        Assert.False(schema.Evaluate(new JsonArray(new JsonArray())).IsValid, $"{route} allows any body");
+        Assert.False(schema.Evaluate(JsonElement.Parse("[[]]")).IsValid, $"{route} allows any body");
     }
 }

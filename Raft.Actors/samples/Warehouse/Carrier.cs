@@ -10,5 +10,5 @@ public interface ICarrier
 public sealed class PrintingCarrier : ICarrier
 {
     public Task Book(string id, string order, CancellationToken cancel) =>
-        Console.Out.WriteLineAsync($"Booking {id}: pick up {order}");
+        Console.Out.WriteLineAsync($"Booking {id}: pick up {order}", cancel);
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net;
-using System.Net.Http.Json;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Configuration;

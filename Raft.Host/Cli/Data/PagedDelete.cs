@@ -40,14 +40,15 @@ internal sealed class PagedDelete(ClusterClient cluster, string path, TextWriter
             var page = answer.Read(TransactionJson.Bodies.PrefixDeletedBody);
             if (deleted == 0)
                 await progress.WriteLineAsync(
-                    "The keys are too large for one transaction, so they are deleted in pages. This is not atomic.");
+                    "The keys are too large for one transaction, so they are deleted in pages. This is not atomic.",
+                    cancel);
             deleted += page.Deleted;
             if (page.More != true)
                 return Whole(answer, page with { Deleted = deleted });
             limit = Math.Clamp(clock.Elapsed < Quick ? limit * 2 : limit * 3 / 4, 1, MostKeys);
             if (sinceProgress.Elapsed < ProgressInterval)
                 continue;
-            await progress.WriteLineAsync($"{deleted} keys deleted so far");
+            await progress.WriteLineAsync($"{deleted} keys deleted so far", cancel);
             sinceProgress.Restart();
         }
     }

@@ -22,11 +22,11 @@ internal sealed class ClassicShell(TextReader input, TextWriter output, bool ech
         var buffer = new byte[MaxAnswerBytes];
         while (true)
         {
-            await output.WriteAsync("[*] Type your message:\n>> ");
+            await output.WriteAsync("[*] Type your message:\n>> ", cancel);
             await output.FlushAsync(cancel);
             var line = await Task.Run(input.ReadLine, cancel).WaitAsync(cancel);
             if (echo)
-                await output.WriteLineAsync(line);
+                await output.WriteLineAsync(line, cancel);
             if (string.IsNullOrWhiteSpace(line))
                 return Close(ExitCode.Done);
             output.WriteLine($"[*] Sending: {line}");

@@ -14,7 +14,7 @@ public sealed class BuildScriptSpecs : IDisposable
         echo "$@" >>"$CALLS"
         [ "$1" != restore ] || [ ! -e no-compiler ] || exit 1
         [ "$2" != RaftAkka.sln ] || set -- "$1" Raft.Host
-        [ "$1" != build ] || { mkdir -p "$2/bin/Release/net10.0" && : >"$2/bin/Release/net10.0/$2.dll"; }
+        [ "$1" != build ] || { mkdir -p "$2/bin/Release/net11.0" && : >"$2/bin/Release/net11.0/$2.dll"; }
 
         """;
 
@@ -38,7 +38,7 @@ public sealed class BuildScriptSpecs : IDisposable
     [UnixFact]
     public void A_verb_builds_its_program_if_a_source_has_changed_and_starts_it()
     {
-        var start = Path.Combine(_clone, "Raft.Host/bin/Release/net10.0/Raft.Host.dll get ana");
+        var start = Path.Combine(_clone, "Raft.Host/bin/Release/net11.0/Raft.Host.dll get ana");
         const string build = "build Raft.Host -c Release -p:RunAnalyzers=false -p:CompileAhead=true --no-restore -v q";
 
         Assert.Equal([Restore, build, start], Calls("get", "ana"));

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;

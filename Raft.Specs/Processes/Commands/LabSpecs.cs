@@ -173,7 +173,7 @@ public sealed partial class LabSpecs : IDisposable
         ]);
         Assert.True(await lab.Exit(MaxWait) == 0, lab.Output + lab.Error);
         return [.. lab.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
-            line => JsonDocument.Parse(line).RootElement)];
+            line => JsonElement.Parse(line))];
     }
 
     /// <summary>Checks that the files of the nodes have the earlier log and two more writes.</summary>

@@ -22,9 +22,9 @@ public sealed class PackageSpecs : IDisposable
         var nuspec = TextOf(package, "RaftAkka.Actors.nuspec");
 
         Assert.Equal(
-            ["analyzers/dotnet/cs/Raft.Analyzers.dll", "lib/net10.0/Raft.Actors.dll"],
+            ["analyzers/dotnet/cs/Raft.Analyzers.dll", "lib/net11.0/Raft.Actors.dll"],
             NamesIn(package).Where(name => name.EndsWith(".dll")).Order());
-        foreach (var name in new[] { "README.md", "icon.png", "lib/net10.0/Raft.Actors.xml" })
+        foreach (var name in new[] { "README.md", "icon.png", "lib/net11.0/Raft.Actors.xml" })
             Assert.Contains(name, NamesIn(package));
         Assert.DoesNotMatch(RelativeLink, TextOf(package, "README.md"));
         foreach (var akka in new[] { "Akka", "Akka.Cluster", "Akka.Coordination", "Akka.Persistence", "Akka.Remote" })
@@ -38,13 +38,13 @@ public sealed class PackageSpecs : IDisposable
     public async Task The_host_is_a_tool_with_the_name_raft_and_contains_the_configuration_of_the_demo()
     {
         using var package = await Pack("Raft.Host", "RaftAkka.Host");
-        var tool = TextOf(package, "tools/net10.0/any/DotnetToolSettings.xml");
+        var tool = TextOf(package, "tools/net11.0/any/DotnetToolSettings.xml");
 
         Assert.Contains("<Command Name=\"raft\" EntryPoint=\"Raft.Host.dll\"", tool, StringComparison.Ordinal);
-        Assert.Contains("tools/net10.0/any/hocon/three.conf", NamesIn(package));
-        Assert.Contains("tools/net10.0/any/LICENSE", NamesIn(package));
-        var notices = TextOf(package, "tools/net10.0/any/THIRD-PARTY-NOTICES.txt");
-        using var contents = JsonDocument.Parse(TextOf(package, "tools/net10.0/any/Raft.Host.deps.json"));
+        Assert.Contains("tools/net11.0/any/hocon/three.conf", NamesIn(package));
+        Assert.Contains("tools/net11.0/any/LICENSE", NamesIn(package));
+        var notices = TextOf(package, "tools/net11.0/any/THIRD-PARTY-NOTICES.txt");
+        using var contents = JsonDocument.Parse(TextOf(package, "tools/net11.0/any/Raft.Host.deps.json"));
         Assert.All(
             contents.RootElement.GetProperty("libraries").EnumerateObject()
                 .Where(one => one.Value.GetProperty("type").GetString() == "package"),
@@ -64,7 +64,7 @@ public sealed class PackageSpecs : IDisposable
 
         using var package = await Pack("Raft.Specs/TestKit", "RaftAkka.TestKit", $"-p:RepositoryUrl={repository}");
 
-        Assert.Equal(["lib/net10.0/Raft.TestKit.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
+        Assert.Equal(["lib/net11.0/Raft.TestKit.dll"], NamesIn(package).Where(name => name.EndsWith(".dll")));
         var readme = TextOf(package, "README.md");
         Assert.Contains($"]({repository}/blob/v{version}/README.md#", readme, StringComparison.Ordinal);
         Assert.DoesNotMatch(RelativeLink, readme);

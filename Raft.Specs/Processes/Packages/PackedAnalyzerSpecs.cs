@@ -16,7 +16,7 @@ public sealed class PackedAnalyzerSpecs : IDisposable
         await _folder.Write("program.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <RestorePackagesPath>obj/packages</RestorePackagesPath>
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>

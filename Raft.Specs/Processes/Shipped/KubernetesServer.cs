@@ -121,7 +121,7 @@ internal sealed class KubernetesServer : IAsyncDisposable
         if (json is not null)
             request.Content = new StringContent(json, Encoding.UTF8, "application/json");
         using var answer = await _http.SendAsync(request);
-        return (answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
+        return (answer.StatusCode, JsonElement.Parse(await answer.Content.ReadAsStringAsync()));
     }
 
     /// <summary>The changes of a collection after a version, until the server ends the answer.</summary>
@@ -130,7 +130,7 @@ internal sealed class KubernetesServer : IAsyncDisposable
         var lines = await _http.GetStringAsync(
             new Uri($"{path}?watch=1&resourceVersion={after}&timeoutSeconds={seconds}", UriKind.Relative));
         return [.. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
-            line => JsonDocument.Parse(line).RootElement)];
+            line => JsonElement.Parse(line))];
     }
 
     /// <summary>All objects of a collection, and then its changes. It waits until the server has its cache.</summary>
@@ -163,7 +163,7 @@ internal sealed class KubernetesServer : IAsyncDisposable
         Assert.True(answer.StatusCode == HttpStatusCode.Created, text);
         // A StatefulSet whose pods would be refused gets only a warning.
         Assert.DoesNotContain("PodSecurity", $"{answer.Headers}", StringComparison.Ordinal);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.Specs.Tools.Fixtures;
@@ -93,7 +92,7 @@ internal sealed class OrderProcesses : IAsyncDisposable
     public async Task UnderLoad(Func<Task> work)
     {
         var done = work();
-        while (await Task.WhenAny(done, Task.Delay(100)) != done)
+        while (!await Wait.Ends(done, TimeSpan.FromMilliseconds(100)))
             await Order();
         await done;
         await AllAreHealthy();

@@ -18,7 +18,7 @@ public sealed class FlatRecordSpecs
     public void Whatever_is_read_without_the_serializer_is_what_that_reads()
     {
         const string Typos = "\"\\{}[],:.-eE01 ntu/";
-        var flat = FlatRecord.Of(Options.GetTypeInfo(typeof(Order)))!;
+        var flat = FlatRecord.Of(Options.GetTypeInfo<Order>())!;
         for (var seed = 1; seed <= 2000; seed++)
         {
             var random = new Random(seed);
@@ -52,7 +52,7 @@ public sealed class FlatRecordSpecs
             }
         }
 
-        var write = JsonAtom.WriterOf((JsonTypeInfo<string?>)Options.GetTypeInfo(typeof(string)));
+        var write = JsonAtom.WriterOf(Options.GetTypeInfo<string?>());
         Assert.Equal("null", Written(to => write(to, null)));
     }
 

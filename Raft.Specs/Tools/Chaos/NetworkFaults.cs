@@ -94,7 +94,7 @@ internal static class NetworkFaults
         var over = context.Last();
         do
             cluster.Network.Reset(one, other);
-        while (await Task.WhenAny(over, Task.Delay(TimeSpan.FromMilliseconds(300))) != over);
+        while (!await Wait.Ends(over, TimeSpan.FromMilliseconds(300)));
     }
 
     private static IEnumerable<(int From, int To)> Pairs(ChaosCluster cluster) =>

@@ -8,7 +8,7 @@ internal sealed class PackedBuild : IDisposable
     // The slowest command builds the site, which takes minutes. The rest is for a busy machine.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(20);
 
-    // …/Raft.Specs/bin/CONFIGURATION/net10.0/
+    // …/Raft.Specs/bin/CONFIGURATION/net11.0/
     private static readonly string Configuration =
         Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar)[^2];
 

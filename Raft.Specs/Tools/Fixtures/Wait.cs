@@ -48,4 +48,11 @@ internal static class Wait
         await Until(what, async () => isExpected(seen = await look()), () => $"{seen}");
         return seen;
     }
+
+    /// <summary>Whether a task ends within a time, in whatever way.</summary>
+    public static async Task<bool> Ends(Task task, TimeSpan within)
+    {
+        await task.WaitAsync(within).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
 }

@@ -57,7 +57,7 @@ internal sealed class EmbeddedWrites(string[] others, int rounds)
         if (!IsOurs(library))
         {
             await PackedBuild.Dotnet(Path.Combine(source, "OtherLibraries"), "build", "--configuration", "Release");
-            return Path.Combine(source, "OtherLibraries", "bin", "Release", "net10.0", "OtherLibraries.dll");
+            return Path.Combine(source, "OtherLibraries", "bin", "Release", "net11.0", "OtherLibraries.dll");
         }
 
         string[] files = ["GroupsMember.cs", "Callers.cs", "../../../Raft.Host/Bench/LatencyHistogram.cs"];

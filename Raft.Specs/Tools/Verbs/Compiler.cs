@@ -9,8 +9,8 @@ internal static class Compiler
     /// <summary>The usings that each project has.</summary>
     public const string Usings =
         "global using System; global using System.Collections.Generic; global using System.IO; "
-        + "global using System.Linq; global using System.Net.Http; global using System.Threading; "
-        + "global using System.Threading.Tasks;";
+        + "global using System.Linq; global using System.Net.Http; global using System.Net.Http.Json; "
+        + "global using System.Threading; global using System.Threading.Tasks;";
 
     private const string Intrusive = "LanguageExt.Core.dll";
 

@@ -60,7 +60,7 @@ internal sealed class JsonCollections : JsonConverterFactory
     }
 
     private static JsonTypeInfo<T> Contract<T>(JsonSerializerOptions options) =>
-        (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        options.GetTypeInfo<T>();
 
     private static string SortedKindOf(string face) => face switch
     {

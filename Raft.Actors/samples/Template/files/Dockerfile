@@ -1,5 +1,5 @@
 # Build it in this folder: docker build --tag warehouse:1 .
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 # The packages come first, so that a change of the code does not download them again.
 COPY *.csproj ./
@@ -7,7 +7,7 @@ RUN dotnet restore
 COPY . .
 RUN dotnet publish --configuration Release --no-restore --output /app
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 WORKDIR /app
 COPY --from=build /app .
 # The node's data. Mount a volume here: a node that loses its disk has to be added to the group again.

@@ -90,7 +90,7 @@ public sealed class ClientVerbSpecs : HttpFixture
 
         var shown = await CliRun.Run("show", "--nodes", Nodes, "--json");
 
-        var items = JsonDocument.Parse(shown.Output).RootElement.GetProperty("items");
+        var items = JsonElement.Parse(shown.Output).GetProperty("items");
         Assert.Equal(KeyValueLimits.MaxPageItems + 5, items.GetArrayLength());
     }
 
@@ -113,7 +113,7 @@ public sealed class ClientVerbSpecs : HttpFixture
         var missing = await CliRun.Run("get", "k", "--json", "--nodes", Nodes);
 
         Assert.Equal((1, ""), (missing.Code, missing.Output));
-        Assert.Equal(404, JsonDocument.Parse(missing.Error).RootElement.GetProperty("status").GetInt32());
+        Assert.Equal(404, JsonElement.Parse(missing.Error).GetProperty("status").GetInt32());
     }
 
     [Fact]
@@ -271,7 +271,7 @@ public sealed class ClientVerbSpecs : HttpFixture
     {
         var status = await CliRun.Run("status", "--json", "--nodes", Nodes);
 
-        var node = JsonDocument.Parse(status.Output).RootElement.GetProperty("nodes")[0];
+        var node = JsonElement.Parse(status.Output).GetProperty("nodes")[0];
         Assert.Equal("node-1", node.GetProperty("status").GetProperty("leader").GetString());
     }
 }

@@ -80,7 +80,7 @@ public sealed class TopSpecs
         Assert.Equal([$"-\t{nobody}\tnot running\t-\t-\t-\t-\t-\t-\t-\t-", ""], lines[1..]);
         Assert.Equal((0, ""), (result.Code, result.Error));
         var json = await Top($"{node.Address},{nobody}", "--json");
-        var nodes = JsonDocument.Parse(json.Output).RootElement.GetProperty("nodes");
+        var nodes = JsonElement.Parse(json.Output).GetProperty("nodes");
         Assert.Equal(2, nodes[0].GetProperty("lag").GetInt64());
         Assert.Equal("not running", nodes[1].GetProperty("error").GetString());
     }

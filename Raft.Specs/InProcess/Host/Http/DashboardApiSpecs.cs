@@ -146,7 +146,7 @@ public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable
 
         Assert.Equal("retry: 1000", await reader.ReadLineAsync());
         Assert.Equal("", await reader.ReadLineAsync());
-        var first = JsonDocument.Parse((await reader.ReadLineAsync())!["data: ".Length..]).RootElement;
+        var first = JsonElement.Parse((await reader.ReadLineAsync())!["data: ".Length..]);
         Assert.Equal("node-1", first.GetProperty("node").GetString());
         Assert.Equal(100, first.GetProperty("settings").GetProperty("heartbeatMs").GetInt32());
 
@@ -185,5 +185,5 @@ public sealed class DashboardApiSpecs : IAsyncLifetime, IDisposable
         answer.Headers.TryGetValues("Access-Control-Allow-Origin", out var origins) ? origins.Single() : null;
 
     private static async Task<JsonElement> Body(HttpResponseMessage answer) =>
-        JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync()).RootElement;
+        JsonElement.Parse(await answer.Content.ReadAsByteArrayAsync());
 }

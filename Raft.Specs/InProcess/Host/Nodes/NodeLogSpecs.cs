@@ -80,7 +80,7 @@ public sealed partial class NodeLogSpecs : IDisposable
             LogEventId.PeerLost, "\"it\"\nbroke, überall", ("peer", "node-2"), ("term", 3L), ("leader", null));
 
         var line = Assert.Single(_written.ToString().TrimEnd().Split('\n'));
-        var json = JsonDocument.Parse(line).RootElement;
+        var json = JsonElement.Parse(line);
         Assert.Equal(
             ["at", "level", "id", "event", "node", "peer", "term", "message"],
             json.EnumerateObject().Select(part => part.Name));

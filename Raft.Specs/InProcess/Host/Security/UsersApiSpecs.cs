@@ -161,7 +161,7 @@ public sealed class UsersApiSpecs : IAsyncLifetime
         {
             var (status, body) = await _server.Send("GET", "/v1/kv" + next, Ana);
             Assert.Equal(200, status);
-            var page = JsonDocument.Parse(body).RootElement;
+            var page = JsonElement.Parse(body);
             keys.AddRange(page.GetProperty("items").EnumerateArray().Select(
                 item => item.GetProperty("key").GetString()!));
             if (!page.TryGetProperty("more", out _))
@@ -171,5 +171,5 @@ public sealed class UsersApiSpecs : IAsyncLifetime
     }
 
     private static (int Status, string? Detail) Detail((int Status, string Body) answer) =>
-        (answer.Status, JsonDocument.Parse(answer.Body).RootElement.GetProperty("detail").GetString());
+        (answer.Status, JsonElement.Parse(answer.Body).GetProperty("detail").GetString());
 }

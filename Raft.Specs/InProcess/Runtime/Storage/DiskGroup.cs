@@ -67,8 +67,8 @@ internal sealed class DiskGroup : IPeers, IDisposable
     public async Task<string?> Get(int node, string key, ReadConsistency consistency = ReadConsistency.Linearizable)
     {
         var read = this[node].Local.Read(KeyValues.Get(key).Query, consistency, DiskNode.MaxWait);
-        if (await read is not ReadAnswer.Value && this[node].Stopped is var stopped)
-            await Task.WhenAny(stopped, Task.Delay(TimeSpan.FromSeconds(1))).Unwrap();
+        if (await read is not ReadAnswer.Value && await Wait.Ends(this[node].Stopped, TimeSpan.FromSeconds(1)))
+            await this[node].Stopped;
         return KeyValues.ValueOf(Assert.IsType<ReadAnswer.Value>(await read));
     }
 

@@ -67,7 +67,7 @@ public partial class HistoryPageSpecs
         HistoryPage.Draw(KeyValueModel.Model, Checker.Check(KeyValueModel.Model, history).Partitions.Single());
 
     private static JsonElement Data(string page) =>
-        JsonDocument.Parse(page.Split("const data = ")[1].Split(";\n")[0]).RootElement;
+        JsonElement.Parse(page.Split("const data = ")[1].Split(";\n")[0]);
 
     private static Operation<KeyValueOperation> Done(string client, KeyValueOperation what, long call, long end) =>
         new(client, what, call, end);

@@ -40,7 +40,7 @@ internal sealed class LargeTables(Action<string> say) : IAsyncDisposable
 
         _mostDiskBytes = 0;
         var work = measure();
-        while (await Task.WhenAny(work, Task.Delay(1000)) != work)
+        while (!await Wait.Ends(work, TimeSpan.FromSeconds(1)))
             _mostDiskBytes = Math.Max(_mostDiskBytes, Enumerable.Range(0, 3).Max(DiskBytesOf));
         await work;
         say($"  most disk space of a node: {MiB(_mostDiskBytes)}, {1.0 * _mostDiskBytes / _stateBytes:F1} times that");
