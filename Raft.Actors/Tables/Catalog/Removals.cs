@@ -38,6 +38,13 @@ internal static class Removals
             ? catalog.Next(catalog.Root, catalog.Indexes) with { Removals = all }
             : catalog;
 
+    /// <summary>
+    /// Forgets that the names of a release were removed, because it has come back and now switches a migration. That
+    /// renews the names in its tables, so it would no longer look like a rollback.
+    /// </summary>
+    public static TableCatalog Without(TableCatalog catalog, TableSchema schema) =>
+        catalog with { Removals = catalog.Removals.RemoveAll(one => PathsOf(schema).Contains(one.Path)) };
+
     /// <summary>The removed names of a release that also has a name from their removal or later.</summary>
     public static IEnumerable<CatalogDifference> Reused(TableCatalog catalog, TableSchema schema)
     {

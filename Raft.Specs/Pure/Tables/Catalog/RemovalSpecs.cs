@@ -55,6 +55,28 @@ public sealed class RemovalSpecs : TableBench
     }
 
     [Fact]
+    public void A_release_that_has_come_back_goes_on_after_the_switch_of_its_migration()
+    {
+        Deploy<First>((release, _) => release.Has<int, int>("counts"));
+        Deploy<First>(Migrating);
+        Deploy<Bare>((release, items) =>
+        {
+            Migrating(release, items);
+            release.Lacks("items.Bonus");
+        });
+        FinishChores();
+        var first = Deploy<First>(Migrating);
+
+        Activate();
+
+        Assert.Null(Engine.Mismatch);
+        Assert.Equal(40, Read(() => first[1].Bonus));
+
+        static void Migrating(OpenTables release, RaftTable _) =>
+            release.Migrates(release.Has<int, long>("counts"), (int old) => old, count => (int)count);
+    }
+
+    [Fact]
     public void After_a_drop_the_name_is_free_and_has_no_values()
     {
         Deploy<Bare>((release, _) => release.Lacks("items.Bonus"));
