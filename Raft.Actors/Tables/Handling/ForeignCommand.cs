@@ -115,30 +115,31 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         foreach (var has in all)
         {
             if (OnlyIn(had[has.Key], has) is [_, ..] lost && OnlyIn(has, had[has.Key]) is var gained
-                && Assumed.Find(one => HasItsName(one, lost, gained, has) || HasItsValue(one, gained, has))
-                    is { } cause)
+                && Assumed.Find(one => Replaces(one, lost, gained, has)) is { } cause)
                 return (cause.Path, has.Key);
         }
 
         return null;
 
-        // Handlers often store a null or a zero, so a trial decides. Without one, only a null passes.
-        bool HasItsValue(Lacked assumed, List<StoredValue> gained, IGrouping<string, StoredValue> has) =>
-            assumed.Property.Default is { } json
-            && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json)))
-            && trials.Of(next, assumed.Property)
-                .Select(row => row is null || valuesOf(row) is not { } other || OnlyIn(has, other[has.Key]) is not [])
-                .DefaultIfEmpty(json != "null").Contains(true);
-    }
+        bool Replaces(
+            Lacked assumed, List<StoredValue> lost, List<StoredValue> gained, IGrouping<string, StoredValue> has)
+        {
+            var (stored, wasSet) = (lost[0], lost.Exists(one => !one.IsDefault));
 
-    /// <summary>The handler may store a property under its own name, or under one that is as new.</summary>
-    private static bool HasItsName(
-        Lacked assumed, List<StoredValue> lost, List<StoredValue> gained, IEnumerable<StoredValue> all)
-    {
-        var (stored, wasSet) = (lost[0], lost.Exists(one => !one.IsDefault));
-        return stored.Property.Name == assumed.Property.Name
-            ? gained.Count > 0 || (wasSet && all.Any(one => one.IsDefault))
-            : wasSet && gained.Count > 0 && AddedAt(stored.Property, stored.Record) >= assumed.Since;
+            // Its name says where a property is stored. But if both are null, the handler may fill it.
+            if (stored.Property.Name == assumed.Property.Name)
+                return gained is []
+                    ? wasSet && has.Any(one => one.IsDefault)
+                    : assumed.Property.Default != "null" || lost.Exists(one => one.Json.GetRawText() != "null");
+
+            // The sender cannot mean to reset what is as new. Handlers often make other changes, so a trial decides.
+            var isAsNew = wasSet && gained is not [] && AddedAt(stored.Property, stored.Record) >= assumed.Since;
+            var hasItsValue = assumed.Property.Default is { } json
+                && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json)));
+            return (isAsNew && gained.Exists(one => one.IsDefault))
+                || ((isAsNew || hasItsValue) && trials.Of(next, assumed, has.Key, stored.Json).Any(row =>
+                    row is null || valuesOf(row) is not { } other || OnlyIn(has, other[has.Key]) is not []));
+        }
     }
 
     /// <summary>A property of the request, with the revision that has added it.</summary>

@@ -148,7 +148,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     public MigrationPhase PhaseOf(int version) => TableJob.PhaseOf(version, Catalog, Jobs);
 
     /// <summary>The same rows for a call whose failures and reads must not count.</summary>
-    public TableTransaction Aside() => new(rows, Before with { Binding = Binding, Jobs = Jobs });
+    public TableTransaction Aside(int maxResultBytes = int.MaxValue) =>
+        new(rows, Before with { Binding = Binding, Jobs = Jobs }) { MaxResultBytes = maxResultBytes };
 
     /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
     public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);
