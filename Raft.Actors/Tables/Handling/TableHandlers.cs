@@ -140,6 +140,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var work = scope.PendingWork;
+        tables.HandlerCode = handler.Code;
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)

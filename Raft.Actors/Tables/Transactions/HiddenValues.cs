@@ -1,3 +1,4 @@
+using System.Reflection;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -6,13 +7,13 @@ namespace Raft.Actors.Machines;
 /// Follows one handler through rows with values that its release lacks. Those stay in their row when it is updated, but
 /// a record that the handler puts anywhere else would arrive without them.
 /// </summary>
-internal sealed class HiddenValues(TableSchema schema)
+internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
 {
     // By the type of each record that had a hidden value: a path of such a value.
     private readonly Dictionary<Type, string> _removed = [], _read = [];
     private readonly SortedSet<Row> _keysRead = new(Row.Order);
     private readonly Dictionary<object, Row> _rowsRead = new(ReferenceEqualityComparer.Instance);
-    private readonly RecordOrigins _origins = new();
+    private readonly RecordOrigins _origins = new(handler);
     private List<(Type Record, string Path)>? _reading;
 
     /// <summary>The paths of the hidden values in the rows that the handler has read or set.</summary>

@@ -1,30 +1,45 @@
 using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Tells the copy of a record from a new one of the same type. A copy, also one made by <c>with</c>, shares its strings
-/// and other objects with the original, while those of a new record come from the command.
+/// Tells the copy of a record from a new one of the same type. A copy shares a string or another object with the
+/// original, while those of a new record come from the command. Or it has all values of the original that no
+/// <c>with</c> in the handler replaces.
 /// </summary>
-internal sealed class RecordOrigins
+/// <param name="handler">The code of the handler, or null.</param>
+internal sealed class RecordOrigins(MethodInfo? handler)
 {
     private readonly HashSet<object> _members = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Whether each original of a type has an object that its copies would share.</summary>
-    private readonly Dictionary<Type, bool> _isTraceable = [];
+    /// <summary>The originals by their types, in sets that take a copy for its original.</summary>
+    private readonly Dictionary<Type, HashSet<object>> _originals = [];
+
+    /// <summary>The types that a migration has replaced before the handler got their row.</summary>
+    private readonly HashSet<Type> _unseen = [];
 
     /// <summary>Notes the records of a type in a row.</summary>
     public void Add(object row, Type type)
     {
-        var originals = RecordsIn(row).Where(type.IsInstanceOfType).Select(one => ObjectsOf(one).ToList()).ToList();
-        originals.ForEach(_members.UnionWith);
-        _isTraceable[type] = _isTraceable.GetValueOrDefault(type, true)
-            && originals is [_, ..] && !originals.Exists(objects => objects is []);
+        var found = RecordsIn(row).Where(type.IsInstanceOfType).ToList();
+        if (found is [])
+            _unseen.Add(type);
+        _members.UnionWith(found.SelectMany(ObjectsOf));
+        found.ForEach(record => OriginalsOf(record.GetType()).Add(record));
     }
 
     /// <summary>Whether a row or a message may contain the copy of a noted record of a type.</summary>
-    public bool MayBeCopied(object value, Type type) => !_isTraceable.GetValueOrDefault(type)
-        || RecordsIn(value).Where(type.IsInstanceOfType).SelectMany(ObjectsOf).Any(_members.Contains);
+    public bool MayBeCopied(object value, Type type) => _unseen.Contains(type)
+        || RecordsIn(value).Where(type.IsInstanceOfType).Any(record =>
+            ObjectsOf(record).Any(_members.Contains) || OriginalsOf(record.GetType()).Contains(record));
+
+    private HashSet<object> OriginalsOf(Type type) => _originals.TryGetValue(type, out var known)
+        ? known
+        : _originals[type] = handler is not null && WithExpressions.In(handler).KeptOf(type) is { } kept
+            ? new(new SameMembers(kept))
+            : new(ReferenceEqualityComparer.Instance);
 
     // All empty strings, and all empty collections of a type, may be one object.
     private static IEnumerable<object> ObjectsOf(object record) => ValuesOf(record).Where(value =>
@@ -48,5 +63,17 @@ internal sealed class RecordOrigins
         }
 
         return all;
+    }
+
+    private sealed class SameMembers(StoredMember[] members) : IEqualityComparer<object>
+    {
+        bool IEqualityComparer<object>.Equals(object? one, object? other) => members.All(member =>
+            member.Field.FieldType.IsValueType
+                ? Equals(member.Field.GetValue(one), member.Field.GetValue(other))
+                : member.Field.GetValue(one) == member.Field.GetValue(other));
+
+        public int GetHashCode(object record) => members.Select(member => member.Field.GetValue(record))
+            .Select(value => value is ValueType ? value.GetHashCode() : RuntimeHelpers.GetHashCode(value))
+            .Aggregate(0, HashCode.Combine);
     }
 }

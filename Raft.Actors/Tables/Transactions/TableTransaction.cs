@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Reflection;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -61,8 +62,11 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Whether the obstacle lasts until a migration has switched.</summary>
     public bool IsPaused { get; private set; }
 
+    /// <inheritdoc cref="RequestHandler.Code"/>
+    public MethodInfo? HandlerCode { get; set; }
+
     /// <summary>What the handler has met in tables whose stored properties its release does not all know.</summary>
-    public HiddenValues Hidden => _hidden ??= new(Binding.Schema);
+    public HiddenValues Hidden => _hidden ??= new(Binding.Schema, HandlerCode);
 
     public bool HasMetHidden => _hidden is { Met.Count: > 0 };
 

@@ -69,14 +69,7 @@ public abstract class RaftMachine : IObjectMachine
     /// </param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
     protected void Command<TCommand, TReply>(Func<TCommand, TReply> handler)
-        where TCommand : IRaftCommand<TReply>
-    {
-        Handlers.AddCommand(new(typeof(TCommand), typeof(TReply), command => handler((TCommand)command)));
-        if (!KeepsReceipts && MemberMarks.WithInterfaces<RaftOnceAttribute>(typeof(TCommand)).Any())
-            throw new InvalidOperationException(
-                $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "
-                + "the ids in your state");
-    }
+        where TCommand : IRaftCommand<TReply> => AddCommand(handler, handler);
 
     /// <summary>Registers the handler of a command whose reply has no value.</summary>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
@@ -84,7 +77,7 @@ public abstract class RaftMachine : IObjectMachine
         where TCommand : IRaftCommand
     {
         Handlers.CheckIsNotAsync(handler, typeof(TCommand));
-        Command((TCommand command) =>
+        AddCommand(handler, (TCommand command) =>
         {
             handler(command);
             return default(RaftDone);
@@ -261,4 +254,14 @@ public abstract class RaftMachine : IObjectMachine
         Handlers.ReadCommand(command).Read.Value is IAnyRaftCommand known
             ? own.Look(nameof(MayGrow), known, MayGrow, true)
             : null;
+
+    private void AddCommand<TCommand, TReply>(Delegate handler, Func<TCommand, TReply> run)
+    {
+        Handlers.AddCommand(
+            new(typeof(TCommand), typeof(TReply), command => run((TCommand)command)) { Code = handler.Method });
+        if (!KeepsReceipts && MemberMarks.WithInterfaces<RaftOnceAttribute>(typeof(TCommand)).Any())
+            throw new InvalidOperationException(
+                $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "
+                + "the ids in your state");
+    }
 }

@@ -33,6 +33,9 @@ internal sealed class OpenTables : RaftTableMachine
     public void On<TCommand, TReply>(Func<TCommand, TReply> handler)
         where TCommand : IRaftCommand<TReply> => Command(handler);
 
+    public void Does<TCommand>(Action<TCommand> handler)
+        where TCommand : IRaftCommand => Command(handler);
+
     public void Answers<TQuery, TReply>(Func<TQuery, TReply> handler)
         where TQuery : IRaftQuery<TReply> => Query(handler);
 

@@ -1,0 +1,57 @@
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The <c>with</c> expressions in a handler, and in the program's methods that it names. It does not see the code
+/// behind an interface or a stored delegate.
+/// </summary>
+internal sealed class WithExpressions
+{
+    private const int MostMethods = 1000;
+
+    private static readonly ConditionalWeakTable<MethodInfo, WithExpressions> Known = [];
+
+    private readonly List<MethodBase> _methods;
+
+    private WithExpressions(MethodInfo handler)
+    {
+        _methods = [handler];
+        for (var at = 0; at < Math.Min(_methods.Count, MostMethods); at++)
+            _methods.AddRange([.. CalledBy(_methods[at]).Except(_methods)]);
+    }
+
+    public static WithExpressions In(MethodInfo handler) => Known.GetValue(handler, static one => new(one));
+
+    /// <summary>The members that each copy of a record keeps, or null if the handler makes no copy.</summary>
+    public StoredMember[]? KeptOf(Type record) => record.IsValueType || Calls(record, "<Clone>$")
+        ? [.. StoredRecord.Of(record).Members.Where(member => !Calls(record, $"set_{member.Declared.Name}"))]
+        : null;
+
+    private bool Calls(Type record, string name) =>
+        _methods.Exists(method => method.Name == name && record.IsAssignableTo(method.DeclaringType));
+
+    private static List<MethodBase> CalledBy(MethodBase method)
+    {
+        try
+        {
+            var types = method.DeclaringType?.GetGenericArguments();
+            var own = method.IsGenericMethod ? method.GetGenericArguments() : null;
+            return
+            [
+                .. from one in Instructions.Read(method.GetMethodBody()?.GetILAsByteArray() ?? [])
+                   where one.Code.OperandType == OperandType.InlineMethod
+                   let called = method.Module.ResolveMethod(one.Operand, types, own)
+                   where called.DeclaringType is { } type && !ValueComparer.IsOfDotNet(type)
+                       && type.Assembly != typeof(WithExpressions).Assembly
+                   select called,
+            ];
+        }
+        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
+        {
+            return [];                          // a compiled expression, or a call into a missing assembly
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Handling;
+
+/// <summary>After a rollback, a handler can create records beside one with a hidden value, but not copy that.</summary>
+public sealed class CopiedRecordSpecs : TableBench
+{
+    [Fact]
+    public void A_copy_that_replaces_its_only_text_is_refused()
+    {
+        RollBack<Product, OldProduct>(new("tea", 5, Vat: 7), items => add => items.Set(2, items[1].Named(add.Name)));
+
+        Assert.Contains("items.Vat", NeedsUpgrade(() => Send(new Add("green tea", 5))));
+    }
+
+    [Fact]
+    public void A_new_record_may_have_the_same_values()
+    {
+        var products = RollBack<Product, OldProduct>(
+            new("tea", 5, Vat: 7), items => add => items.Set(2, new(add.Name, items[1].Price)));
+
+        Send(new Add("tea", 5));
+
+        Assert.Equal(2, Read(() => products.Count));
+    }
+
+    [Fact]
+    public void A_handler_can_update_one_row_and_create_the_next_also_if_they_have_no_text()
+    {
+        var shifts = RollBack<Shift, OldShift>(new(8, 0, Pause: 1), items => add =>
+        {
+            items.Set(1, items[1] with { End = add.Number });
+            items.Set(2, new(add.Number, 0));
+        });
+
+        Send(new Add("", 16));
+
+        Assert.Equal(2, Read(() => shifts.Count));
+    }
+
+    [Fact]
+    public void Such_a_row_is_not_copied_either()
+    {
+        RollBack<Shift, OldShift>(new(8, 0, Pause: 1), items => add =>
+            items.Set(2, add.Number == 0 ? items[1] : items[1] with { End = add.Number }));
+
+        NeedsUpgrade(() => Send(new Add("", 0)));
+        NeedsUpgrade(() => Send(new Add("", 16)));
+    }
+
+    [Fact]
+    public void Neither_is_a_struct()
+    {
+        var points = RollBack<Point, OldPoint>(new(1, 2, Z: 3), items => add =>
+            items.Set(2, add.Name == "copy" ? items[1] with { X = add.Number } : new(items[1].X, add.Number)));
+
+        NeedsUpgrade(() => Send(new Add("copy", 9)));
+        Send(new Add("new", 9));
+
+        Assert.Equal(2, Read(() => points.Count));
+    }
+
+    private RaftTable<int, TOld> RollBack<TRow, TOld>(TRow row, Func<RaftTable<int, TOld>, Action<Add>> handler)
+        where TRow : notnull
+        where TOld : notnull
+    {
+        Load(Deploy<TRow>(), 1, _ => row);
+        return Deploy<TOld>((release, items) => release.Does(handler(items)));
+    }
+
+    [RaftType("add")]
+    private sealed record Add(string Name, int Number) : IRaftCommand;
+
+    private sealed record OldProduct(string Name, decimal Price)
+    {
+        public OldProduct Named(string name) => this with { Name = name };
+    }
+
+    private sealed record Product(string Name, decimal Price, int Vat = 19);
+
+    private sealed record OldShift(int Start, int End);
+
+    private sealed record Shift(int Start, int End, int Pause = 0);
+
+    private readonly record struct OldPoint(int X, int Y);
+
+    private readonly record struct Point(int X, int Y, int Z = 0);
+}
