@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Typed;
