@@ -70,8 +70,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
         On(_release.Change, (key, edit) =>
         {
             var row = Get(key) ?? throw new CommandFailedException(Refused);
-            foreach (var (name, value) in edit["Patch"]!.AsObject().Where(one => one.Value is not null))
-                row[name] = value!.DeepClone();
+            ReleasePlan.Apply(edit["Patch"]!, row);
             Set(key, row);
         });
         On(_release.Bump, (key, _) => CountsOf(key).Set(key, CountsOf(key).GetValueOrDefault(key) + 1));

@@ -40,6 +40,9 @@ internal sealed record Part(string Name, PartKind Kind, params ImmutableArray<Pa
     /// <summary>Its default in the command that edits a row, or null if that lacks it.</summary>
     public string? InPatch { get; init; }
 
+    /// <summary>Whether that command has it under another name, and its handler stores even a null.</summary>
+    public bool HasAlias { get; init; }
+
     public bool IsIndexed { get; init; }
 
     public bool IsUnique { get; init; }
@@ -74,14 +77,17 @@ internal sealed record Part(string Name, PartKind Kind, params ImmutableArray<Pa
         };
 
     /// <summary>What a release with this plan must see of a value. What that lacks has its first default.</summary>
-    public JsonNode? View(JsonNode? value) => (Kind, value) switch
+    /// <param name="value">The value.</param>
+    /// <param name="isBlind">Whether the release only replaces it, so that it may be of an unknown subclass.</param>
+    public JsonNode? View(JsonNode? value, bool isBlind = false) => (Kind, value) switch
     {
-        (PartKind.Family, JsonObject one) => (Parts.FirstOrDefault(part => part.Name == (string?)one[Discriminator])
-            ?? throw new KeyNotFoundException($"{Name} lacks the subclass of {one}")).View(one),
-        (PartKind.List, JsonArray items) => new JsonArray([.. items.Select(View)]),
+        (PartKind.Family, JsonObject one) =>
+            Parts.FirstOrDefault(part => part.Name == (string?)one[Discriminator])?.View(one, isBlind)
+            ?? (isBlind ? one.DeepClone() : throw new KeyNotFoundException($"{Name} lacks the subclass of {one}")),
+        (PartKind.List, JsonArray items) => new JsonArray([.. items.Select(item => View(item, isBlind))]),
         (_, JsonObject one) => new JsonObject(one.Where(pair => pair.Key == Discriminator)
             .Select(pair => KeyValuePair.Create(pair.Key, pair.Value?.DeepClone()))
-            .Concat(Parts.Select(part => KeyValuePair.Create(part.Name, part.View(part.ValueIn(one)))))),
+            .Concat(Parts.Select(part => KeyValuePair.Create(part.Name, part.View(part.ValueIn(one), isBlind))))),
         _ => value?.DeepClone(),
     };
 

@@ -28,7 +28,7 @@ internal sealed record PlainModel(
     {
         var written = Stored(leader, row);
         return WithRow(leader, key, Rows.GetValueOrDefault(key) is { } old
-            ? Merge(old, Stored(leader, sender.Row.View(RowFor(leader, key))!), written)!
+            ? Merge(old, Stored(leader, sender.Row.View(RowFor(leader, key), isBlind: true)!), written)!
             : written);
     }
 

@@ -29,8 +29,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
                 SendRow("edit", sender, sender.Change, key, new() { ["Patch"] = patch }, model =>
                 {
                     var edited = leader.Row.View(model.RowFor(leader, key))!;
-                    foreach (var (name, value) in patch.Where(one => one.Value is not null))
-                        edited[name] = value!.DeepClone();
+                    ReleasePlan.Apply(patch, edited);
                     return model.Set(leader, leader, key, edited);
                 });
                 break;

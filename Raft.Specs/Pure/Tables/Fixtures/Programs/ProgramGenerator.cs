@@ -114,9 +114,12 @@ internal sealed class ProgramGenerator(int seed)
         _ => new(Name(), PartKind.NullableInt) { Default = "null" },
     };
 
-    /// <summary>The command's default can be another than the row's.</summary>
-    private Part WithPatch(Part part) =>
-        part with { InPatch = Any([null, part.Default, part.Kind == PartKind.Text ? "\"c\"" : "7"]) };
+    /// <summary>The command can have another name and another default for it than the row.</summary>
+    private Part WithPatch(Part part) => part with
+    {
+        InPatch = Any([null, part.Default, part.Default, part.Kind == PartKind.Text ? "\"c\"" : "7"]),
+        HasAlias = _random.Next(2) == 0,
+    };
 
     private string Name() => $"P{++_names}";
 

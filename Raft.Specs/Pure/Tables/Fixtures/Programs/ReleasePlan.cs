@@ -47,6 +47,8 @@ internal enum Flaw
 /// <param name="Edit">How it differs from the release before.</param>
 internal sealed record ReleasePlan(Part Row, Edit Edit)
 {
+    private const string Alias = "Alias";
+
     public ReleasePlan? Previous { get; init; }
 
     /// <summary>The property of the previous release that the edit concerns, or null.</summary>
@@ -83,11 +85,27 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
     [
         .. from part in Row.Parts
            where part.InPatch is not null
-           select part with { Default = part.InPatch, IsIndexed = false },
+           let suffix = part.HasAlias ? Alias : ""
+           select part with
+           {
+               Name = part.Name + suffix, CodeName = part.CodeName + suffix, Default = part.InPatch, IsIndexed = false,
+           },
     ]);
 
     public Part Reply => new("Reply", PartKind.Record,
         [Row, .. RepliesWithCount ? [new Part("Count", PartKind.Int) { Default = "0" }] : Array.Empty<Part>()]);
+
+    /// <summary>Edits a row. A null means "leave it as it is", except under an alias.</summary>
+    public static void Apply(JsonNode patch, JsonNode row)
+    {
+        foreach (var (name, value) in patch.AsObject())
+        {
+            if (name.EndsWith(Alias, StringComparison.Ordinal))
+                row[name[..^Alias.Length]] = value?.DeepClone();
+            else if (value is not null)
+                row[name] = value.DeepClone();
+        }
+    }
 
     /// <summary>The name that a converted property gets.</summary>
     public static string NewNameOf(Part old) => $"{old.Name}New";
