@@ -21,6 +21,12 @@ internal static class ProgramMutants
             "Assumed.Count > 0 &&", "Assumed.Count < 0 &&"),
         Of("a copied row loses a hidden value", nameof(HiddenValues),
             "_origins.MayBeCopied(value, type)", "type == typeof(void)"),
+        Of("a copy that replaces its only text loses a hidden value", nameof(RecordOrigins),
+            "|| OriginalsOf(record.GetType()).Contains(record)", ""),
+        Of("a new row is taken for a copy", nameof(HiddenValues),
+            "_origins.MayBeCopied(value, type)", "type != typeof(void)"),
+        Of("a null erases a value under another name", nameof(ForeignCommand),
+            "return (isAsNew && gained.Exists(one => one.IsDefault))\n|| (", "return has is null && ("),
         Of("a migration discards what it has not named", nameof(MigrationCopy),
             "discards?.Compare(migration.Source.JsonOf(old), converter.OldForm(next));", ""),
         Of("a copy with a failing row is ready", nameof(MigrationCopy),
@@ -35,6 +41,8 @@ internal static class ProgramMutants
         // Until the switch, the old release finds every byte that nobody has changed.
         Of("Equals stands for the same stored value", nameof(RowConverter),
             "StoredJson.AreEqual(stored, visible, isExact: true)", "before.Equals(seen)"),
+        Of("a release that has come back cannot switch", nameof(DeclaredMigrations),
+            "Removals.Without(catalog, _schema.At(version))", "catalog"),
     ];
 
     private static Mutant Of(string name, string type, string original, string replacement) =>

@@ -9,6 +9,9 @@ namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
 /// <summary>Builds the types of one release at runtime, as the compiler would build positional records.</summary>
 internal sealed class EmittedTypes
 {
+    /// <summary>The method that <c>with</c> calls. It is also the sign of a record.</summary>
+    private const string Clone = "<Clone>$";
+
     private const MethodAttributes Public = MethodAttributes.Public | MethodAttributes.HideBySig;
 
     private readonly ModuleBuilder _module = AssemblyBuilder
@@ -69,8 +72,43 @@ internal sealed class EmittedTypes
         code.Emit(OpCodes.Call, parent.GetConstructor([])!);
         code.Emit(OpCodes.Ret);
         if (plan.HasOwnEquals)
-            Method(type, nameof(Equals), MethodAttributes.Virtual, typeof(bool), [typeof(object)], OpCodes.Ldc_I4_1);
+        {
+            code = type.DefineMethod(nameof(Equals), Public | MethodAttributes.Virtual, typeof(bool), [typeof(object)])
+                .GetILGenerator();
+            code.Emit(OpCodes.Ldc_I4_1);
+            code.Emit(OpCodes.Ret);
+        }
+
         return type.CreateType();
+    }
+
+    /// <summary>
+    /// A handler whose code has a <c>with</c> expression:
+    /// <c>(body, command) => body(command, (row, text) => row with { Property = text })</c>.
+    /// </summary>
+    public MethodInfo HandlerWith(Type row, Part property)
+    {
+        const MethodAttributes Static = Public | MethodAttributes.Static;
+        var (type, function) = (_module.DefineType("Handlers"), typeof(Func<object, string, object>));
+        var with = type.DefineMethod("With", Static, typeof(object), [typeof(object), typeof(string)]);
+        var code = with.GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Callvirt, row.GetMethod(Clone)!);
+        code.Emit(OpCodes.Dup);
+        code.Emit(OpCodes.Ldarg_1);
+        code.Emit(OpCodes.Callvirt, row.GetMethod($"set_{property.CodeName}")!);
+        code.Emit(OpCodes.Ret);
+
+        var body = typeof(Func<object, Func<object, string, object>, bool>);
+        code = type.DefineMethod("Handle", Static, typeof(bool), [body, typeof(object)]).GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Ldarg_1);
+        code.Emit(OpCodes.Ldnull);
+        code.Emit(OpCodes.Ldftn, with);
+        code.Emit(OpCodes.Newobj, function.GetConstructors()[0]);
+        code.Emit(OpCodes.Callvirt, body.GetMethod("Invoke")!);
+        code.Emit(OpCodes.Ret);
+        return type.CreateType().GetMethod("Handle")!;
     }
 
     private static FieldBuilder Property(TypeBuilder owner, Part part, Type type, CustomAttributeBuilder? mark)
@@ -84,6 +122,11 @@ internal sealed class EmittedTypes
         code.Emit(OpCodes.Ldfld, field);
         code.Emit(OpCodes.Ret);
         property.SetGetMethod(getter);
+        code = owner.DefineMethod($"set_{part.CodeName}", Public, typeof(void), [type]).GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(OpCodes.Ldarg_1);
+        code.Emit(OpCodes.Stfld, field);
+        code.Emit(OpCodes.Ret);
         if (part.CodeName != part.Name)
             property.SetCustomAttribute(Mark<RaftRenamedAttribute>([part.Name]));
         if (part.IsIndexed)
@@ -93,18 +136,15 @@ internal sealed class EmittedTypes
         return field;
     }
 
-    private static void Method(
-        TypeBuilder owner, string name, MethodAttributes more, Type result, Type[] parameters, OpCode load)
-    {
-        var code = owner.DefineMethod(name, Public | more, result, parameters).GetILGenerator();
-        code.Emit(load);
-        code.Emit(OpCodes.Ret);
-    }
-
     private TypeBuilder Begin(TypeAttributes kind, Type parent)
     {
         var type = _module.DefineType($"Record{++_count}", TypeAttributes.Public | kind, parent);
-        Method(type, "<Clone>$", default, typeof(object), [], OpCodes.Ldarg_0);     // the sign of a record
+        var code = type.DefineMethod(Clone, Public, typeof(object), []).GetILGenerator();
+        code.Emit(OpCodes.Ldarg_0);
+        code.Emit(
+            OpCodes.Call,
+            typeof(object).GetMethod(nameof(MemberwiseClone), BindingFlags.NonPublic | BindingFlags.Instance)!);
+        code.Emit(OpCodes.Ret);
         return type;
     }
 

@@ -40,9 +40,9 @@ internal sealed class EngineCluster : ILeaderInputs
     public PlainModel ModelAt(int entries) => entries == 0 ? PlainModel.Empty : _log[entries - 1].After;
 
     /// <summary>The node restarts with a build.</summary>
-    public void Start(Node node, GeneratedRelease release, Flaw flaw)
+    public void Start(Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false)
     {
-        var engine = (node.Machine = new(release, flaw)).Engine;
+        var engine = (node.Machine = new(release, flaw, lacksNotes)).Engine;
         (engine.RowsOfAChore, engine.HasSafeDefaults, engine.Node) = (2, true, new NodeId("node"));
         engine.Migrations.Build = (10 * release.Number) + (int)flaw;
         if (node.Snapshot.Image is { } image)

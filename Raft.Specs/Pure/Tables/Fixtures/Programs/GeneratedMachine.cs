@@ -17,12 +17,16 @@ internal sealed class GeneratedMachine : RaftTableMachine
     private readonly RaftTable _rows;
     private readonly RaftTable<int, int> _even, _odd;
 
-    public GeneratedMachine(GeneratedRelease release, Flaw flaw)
+    public GeneratedMachine(GeneratedRelease release, Flaw flaw, bool lacksNotes = false)
     {
         (_release, Flaw, var plan) = (release, flaw, release.Plan);
         _rows = (RaftTable)Call(nameof(Rows), [KeyTypeOf(plan), release.Row])!;
         _even = Table<int, int>(plan.HasSplitCounts ? "even" : "counts");
         _odd = plan.HasSplitCounts ? Table<int, int>("odd") : _even;
+        if (lacksNotes)
+            Unrelated("notes");
+        else
+            Table<int, string>("notes");
         if (plan.HasSpareTable)
             Table<int, string>("spare");
         if (plan.Version - (plan.HasStep ? 1 : 0) is > 1 and var complete)
@@ -66,7 +70,12 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     private void DeclareHandlers()
     {
-        On(_release.Save, (key, save) => Set(key, save["Row"]!));
+        On(_release.Save, (key, save) =>
+        {
+            if (key % 4 == 1)
+                Get(key - 1);                   // as a handler does that checks a limit
+            Set(key, save["Row"]!);
+        });
         On(_release.Change, (key, edit) =>
         {
             var row = Get(key) ?? throw new CommandFailedException(Refused);
@@ -76,12 +85,8 @@ internal sealed class GeneratedMachine : RaftTableMachine
         On(_release.Bump, (key, _) => CountsOf(key).Set(key, CountsOf(key).GetValueOrDefault(key) + 1));
         Call(nameof(Answers), [_release.Load, _release.Reply]);
         Command((Remove remove) => Access.Remove(KeyOf(remove.Key)));
-        Command((Copy copy) =>
-        {
-            var row = Access.Contains(KeyOf(copy.To)) ? null : Access.Get(KeyOf(copy.From));
-            Access.Set(KeyOf(copy.To), row ?? throw new CommandFailedException(Refused));
-            return true;
-        });
+        Command(_release.Copier.CreateDelegate<Func<Copy, bool>>(
+            (Func<object, Func<object, string, object>, bool>)((copy, with) => Run((Copy)copy, with))));
         Query((CountOf count) => CountsOf(count.Key).GetValueOrDefault(count.Key));
         Query((Find find) =>
         {
@@ -91,6 +96,14 @@ internal sealed class GeneratedMachine : RaftTableMachine
                 .Narrow(new(BoundKind.At, ObjectOf(JsonNode.Parse(find.Json)!, property.Type), property.Type));
             return scan.Positions().Select(one => NumberOf(scan.ItemAt<object, object>(one).Key)).Order().ToArray();
         });
+    }
+
+    private bool Run(Copy copy, Func<object, string, object> with)
+    {
+        var row = (Access.Contains(KeyOf(copy.To)) ? null : Access.Get(KeyOf(copy.From)))
+            ?? throw new CommandFailedException(Refused);
+        Access.Set(KeyOf(copy.To), copy.Title is null ? row : with(row, copy.Title));
+        return true;
     }
 
     private JsonNode? Get(int key) => Access.Get(KeyOf(key)) is { } row ? JsonOf(row, _release.Row) : null;
@@ -150,7 +163,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
     public sealed record Remove(int Key) : IRaftCommand<bool>;
 
     [RaftType("copy")]
-    public sealed record Copy(int From, int To) : IRaftCommand<bool>;
+    public sealed record Copy(int From, int To, string? Title) : IRaftCommand<bool>;
 
     [RaftType("count")]
     public sealed record CountOf(int Key) : IRaftQuery<int>;

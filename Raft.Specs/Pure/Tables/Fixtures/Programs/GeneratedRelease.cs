@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
 using Raft.Actors.Machines;
@@ -24,6 +25,7 @@ internal sealed class GeneratedRelease
             new("", PartKind.Record, new Part("Id", PartKind.Text), key), $"bump-{plan.OnceGeneration}", command,
             once: EmittedTypes.Mark<RaftOnceAttribute>([], ("Continues", plan.OnceGeneration > 1 ? "bump-1" : null)));
         Load = types.Record(new("", PartKind.Record, key), "load", typeof(IRaftQuery<>).MakeGenericType(Reply));
+        Copier = types.HandlerWith(Row, plan.Title);
         FormerWithIndex = previous?.Row!;
         Former = plan is { Edit: Edit.Normalize, Subject.IsIndexed: true }
             ? types.Of(plan.Previous!.Row.With(plan.Subject.Name, part => part with { IsIndexed = false }))
@@ -74,6 +76,8 @@ internal sealed class GeneratedRelease
     public Type Bump { get; }
 
     public Type Load { get; }
+
+    public MethodInfo Copier { get; }
 
     public string[] Unrelated { get; } = [];
 

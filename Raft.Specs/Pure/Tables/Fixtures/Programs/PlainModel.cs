@@ -33,8 +33,13 @@ internal sealed record PlainModel(
     }
 
     /// <summary>A copy has all values that no release has named.</summary>
-    public PlainModel Copy(ReleasePlan leader, int from, int to) =>
-        WithRow(leader, to, Stored(leader, RowFor(leader, from)!));
+    public PlainModel Copy(ReleasePlan leader, int from, int to, string? title)
+    {
+        var row = RowFor(leader, from)!;
+        if (title is not null)
+            row[leader.Title.Name] = title;
+        return WithRow(leader, to, Stored(leader, row));
+    }
 
     public PlainModel Switch(ReleasePlan release, Flaw flaw)
     {

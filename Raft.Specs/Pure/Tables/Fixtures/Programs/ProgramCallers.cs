@@ -35,10 +35,10 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
                 break;
             case < 8: Bump(sender, key, $"{key}-{random.Next(3)}"); break;
             case 8:
-                var to = random.Next(Keys);
+                var (to, title) = (random.Next(Keys), random.Next(3) == 0 ? null : (string?)leader.Title.Draw(random));
                 Remove(to);
-                Send("copy", new GeneratedMachine.Copy(key, to), typeof(bool), (model, _) =>
-                    model.Copy(leader, key, to));
+                Send("copy", new GeneratedMachine.Copy(key, to, title), typeof(bool), (model, _) =>
+                    model.Copy(leader, key, to, title));
                 break;
             default: Remove(key); break;
         }
@@ -127,19 +127,26 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         string kind, GeneratedRelease sender, Type type, int key, JsonObject json, Func<PlainModel, PlainModel> change)
     {
         json["Key"] = key;
+        var isNew = kind == "save" && !cluster.Latest.Rows.ContainsKey(key);
         if (Bytes.Format!.Read("", Encoding.UTF8.GetBytes(json.ToJsonString()), type).Value is not { } command)
             return;                             // the stored row has a value that this sender cannot hold
-        Send(kind, command, sender.Reply, (model, reply) =>
+        var refusal = Send(kind, command, sender.Reply, (model, reply) =>
         {
             var next = change(model);
             Compare(sender, reply, next.ReplyOf(cluster.Leader.Plan, key), next);
             return next;
         });
+        if (isNew && refusal?.Contains("would lose", StringComparison.Ordinal) == true)
+            throw new CheckFailed($"a new row is taken for a copy: {refusal}");
     }
 
-    private void Send(string kind, object command, Type reply, Func<PlainModel, object?, PlainModel> change) =>
+    /// <summary>Returns why the command has had no effect, or null.</summary>
+    private string? Send(string kind, object command, Type reply, Func<PlainModel, object?, PlainModel> change)
+    {
+        string? refusal = null;
         cluster.Propose(BytesOf(command, reply), (done, result) =>
         {
+            refusal = done.Failure;
             note($"{kind} {result.Outcome}");
             string[] meant = [GeneratedMachine.Refused, "has the same values", "already applied"];
             if (result.Outcome == ResultOutcome.Failed && !meant.Any(done.Failure!.Contains))
@@ -148,6 +155,8 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
                 ? change(cluster.Latest, Bytes.ReadAnswer(done.Result, reply).Value)
                 : cluster.Latest;
         });
+        return refusal;
+    }
 
     private object? Ask(string kind, EngineCluster.Node node, object query, Type reply)
     {

@@ -22,14 +22,21 @@ internal sealed class ProgramGenerator(int seed)
         return all;
     }
 
+    /// <summary>A flat row shares few objects with its copies.</summary>
     private Part FirstRow() => Record(
-        "Row", new Part("Code", PartKind.Int), Scalar(),
-        Scalar() with { InPatch = "3", Kind = PartKind.Int, Default = "3" },
-        new Part(Name(), PartKind.Text) { IsIndexed = true }, new Part(Name(), PartKind.Time),
-        new Part(Name(), PartKind.Stage, Member(), Member()),
+        "Row",
+        [
+            new("Code", PartKind.Int), Scalar(), new(Name(), PartKind.Int) { Default = "3", InPatch = "3" },
+            new(Name(), PartKind.Text) { IsIndexed = true }, new(Name(), PartKind.Time),
+            new(Name(), PartKind.Stage, Member(), Member()), .. _random.Next(4) == 0 ? [] : Nested(),
+        ]);
+
+    private Part[] Nested() =>
+    [
         Record(Name(), new Part(Name(), PartKind.Int), Scalar()) with { Default = Any(["null", null]) },
         Record(Name(), new Part(Name(), PartKind.Int), Scalar()) with { Kind = PartKind.List },
-        new Part(Name(), PartKind.Family, Record(Name(), Scalar()), Record(Name(), new Part(Name(), PartKind.Int))));
+        new(Name(), PartKind.Family, Record(Name(), Scalar()), Record(Name(), new Part(Name(), PartKind.Int))),
+    ];
 
     /// <summary>Returns null if the release has nothing for that edit.</summary>
     private ReleasePlan? Apply(ReleasePlan next) => next.Edit switch
@@ -53,7 +60,7 @@ internal sealed class ProgramGenerator(int seed)
             Change(next, part => part.Kind == PartKind.Family, part => Add(part, Record(Name(), Scalar()))),
         Edit.AddProperty => Change(
             next, part => part.Kind is PartKind.Record or PartKind.List && (part == next.Row || _random.Next(3) == 0),
-            part => Add(part, part == next.Row ? WithPatch(Scalar()) : Scalar())),
+            part => Add(part, part != next.Row ? Scalar() : _random.Next(3) == 0 ? Optional() : WithPatch(Scalar()))),
         Edit.Renumber =>
             Change(next, part => part.Kind == PartKind.Stage, part => part with { Parts = [.. part.Parts.Reverse()] }),
         Edit.RenameProperty => Change(next, part => part.IsScalar, part => part with { CodeName = Name() }),
@@ -71,7 +78,8 @@ internal sealed class ProgramGenerator(int seed)
         Edit.ChangeUnit => Convert(next, PartKind.Int, PartKind.Money),
         Edit.ToUtc => Convert(next, PartKind.Time, PartKind.Utc),
         Edit.Compute => Change(next, part => part is { Kind: PartKind.NullableInt, IsIndexed: false }, part => part),
-        _ => Change(next, part => part.Kind == PartKind.Text && (part.IsIndexed || _random.Next(4) == 0), part => part),
+        _ => Change(next, part => part is { Kind: PartKind.Text, Default: not "null" }
+            && (part.IsIndexed || _random.Next(4) == 0), part => part),
     };
 
     private static Part Add(Part owner, Part part) => owner with { Parts = owner.Parts.Add(part) };
@@ -94,13 +102,15 @@ internal sealed class ProgramGenerator(int seed)
         });
 
     private ReleasePlan? Change(ReleasePlan next, Func<Part, bool> fits, Func<Part, Part?> change) =>
-        next.Row.All.Where(part => !IsMember(next, part) && fits(part)).ToList() is [_, ..] found
+        next.Row.All.Where(part => !IsFixed(next, part) && fits(part)).ToList() is [_, ..] found
             && Any(found) is var subject
             ? next with { Row = next.Row.With(subject.Name, change), Subject = subject }
             : null;
 
-    private static bool IsMember(ReleasePlan plan, Part part) =>
-        plan.Row.All.Any(one => one.Kind == PartKind.Stage && one.Parts.Contains(part));
+    /// <summary>No edit picks the member of an enum, or a record that is also in a command.</summary>
+    private static bool IsFixed(ReleasePlan plan, Part part) => plan.Row.All.Any(one =>
+        (one.Kind == PartKind.Stage && one.Parts.Contains(part))
+        || (one is { Kind: PartKind.Record, InPatch: not null } && one.All.Contains(part)));
 
     private Part Record(string name, params Part[] parts) =>
         new(name, PartKind.Record, [.. parts]) { HasOwnEquals = _random.Next(3) == 0 };
@@ -113,6 +123,11 @@ internal sealed class ProgramGenerator(int seed)
         1 => new(Name(), PartKind.Text) { Default = "\"a\"" },
         _ => new(Name(), PartKind.NullableInt) { Default = "null" },
     };
+
+    /// <summary>A text or a record that an older sender's null would erase.</summary>
+    private Part Optional() =>
+        Any([new(Name(), PartKind.Text), Record(Name(), new Part(Name(), PartKind.Int))])
+            with { Default = "null", InPatch = "null", HasAlias = true };
 
     /// <summary>The command can have another name and another default for it than the row.</summary>
     private Part WithPatch(Part part) => part with

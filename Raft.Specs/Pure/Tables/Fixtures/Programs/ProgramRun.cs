@@ -45,7 +45,7 @@ internal sealed class ProgramRun
         try
         {
             foreach (var release in releases)
-                run.RollOut(releases[Math.Max(0, release.Number - 1)], release);
+                run.RollOut(releases[Math.Max(0, release.Number - 1)], release, isLast: release == releases[^1]);
         }
         catch (Exception wrong) when (wrong is CheckFailed or KeyNotFoundException)
         {
@@ -72,14 +72,28 @@ internal sealed class ProgramRun
         _trace?.Invoke($"  {what}, led by release {_cluster.Leader.Machine.Release.Number}");
     }
 
-    private void RollOut(GeneratedRelease old, GeneratedRelease next)
+    private void RollOut(GeneratedRelease old, GeneratedRelease next, bool isLast)
     {
         _trace?.Invoke($"release {next.Number}: {next.Plan.Edit} of {next.Plan.Subject?.Name}, {next.Plan.Flaw}");
         Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}"]);
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Entries).Version < old.Plan.Version);
         for (var left = StepsOfARollout; left > 0; left--)
             Step(old, next);
+        if (isLast)
+            Withdraw(next);
         Complete(next);
+    }
+
+    /// <summary>Before the activation, a later release gives a table up, and is rolled back.</summary>
+    private void Withdraw(GeneratedRelease release)
+    {
+        foreach (var lacksNotes in (bool[])[false, true])
+        {
+            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, Flaw.None, lacksNotes));
+            Settle();
+        }
+
+        Note("a withdrawn removal");
     }
 
     private void Step(GeneratedRelease old, GeneratedRelease next)

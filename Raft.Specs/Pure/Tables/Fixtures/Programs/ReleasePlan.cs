@@ -92,6 +92,9 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
            },
     ]);
 
+    /// <summary>The text that all rows have.</summary>
+    public Part Title => Row.Parts.First(part => part is { Kind: PartKind.Text, Default: null });
+
     public Part Reply => new("Reply", PartKind.Record,
         [Row, .. RepliesWithCount ? [new Part("Count", PartKind.Int) { Default = "0" }] : Array.Empty<Part>()]);
 
