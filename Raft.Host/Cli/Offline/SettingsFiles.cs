@@ -24,9 +24,10 @@ internal sealed record SettingsFiles(IReadOnlyList<string> Read, IReadOnlyList<s
         environment ??= Variable("DOTNET_ENVIRONMENT") ?? Variable("ASPNETCORE_ENVIRONMENT") ?? "Production";
         var folder = Path.GetDirectoryName(Path.GetFullPath(lone))!;
         var added = Path.Combine(folder, $"appsettings.{environment}.json");
-        return File.Exists(added)
-            ? new([lone, added], [])
-            : new(given, [.. Directory.GetFiles(folder, "appsettings.*.json").Order(StringComparer.Ordinal)]);
+        if (File.Exists(added))
+            return new([lone, added], []);
+        var others = Directory.GetFiles(folder, "appsettings.*.json", new EnumerationOptions());
+        return new(given, [.. others.Order(StringComparer.Ordinal)]);
     }
 
     private static string? Variable(string name) =>
