@@ -45,9 +45,11 @@ public sealed class PackageSpecs : IDisposable
         Assert.Contains("tools/net11.0/any/LICENSE", NamesIn(package));
         var notices = TextOf(package, "tools/net11.0/any/THIRD-PARTY-NOTICES.txt");
         using var contents = JsonDocument.Parse(TextOf(package, "tools/net11.0/any/Raft.Host.deps.json"));
+        var parts = contents.RootElement.GetProperty("targets").EnumerateObject().Single().Value;
         Assert.All(
             contents.RootElement.GetProperty("libraries").EnumerateObject()
-                .Where(one => one.Value.GetProperty("type").GetString() == "package"),
+                .Where(one => one.Value.GetProperty("type").GetString() == "package"
+                    && parts.GetProperty(one.Name).EnumerateObject().Any(part => part.Name != "dependencies")),
             one => Assert.Contains($"\n{one.Name.Replace('/', ' ')} (", notices, StringComparison.Ordinal));
         foreach (var text in new[] { "Apache License", "Permission is hereby granted", "Redistribution and use" })
             Assert.Contains(text, notices, StringComparison.Ordinal);
