@@ -94,6 +94,6 @@ public sealed class RaftTable<TKey, TRow> : RaftTable
         Expression<Func<TRow, T1>> first, Expression<Func<TRow, T2>> second, Expression<Func<TRow, T3>> third,
         Expression<Func<TRow, T4>> fourth) => Range<(T1, T2, T3, T4)>(first, second, third, fourth);
 
-    private TableRange<TBound, TKey, TRow> Range<TBound>(params LambdaExpression[] properties) =>
-        new(Access.Seek(properties));
+    private TableRange<TBound, RaftItem<TKey, TRow>> Range<TBound>(params LambdaExpression[] properties) =>
+        new(Access.Seek(properties), static (scan, position) => scan.ItemAt<TKey, TRow>(position));
 }

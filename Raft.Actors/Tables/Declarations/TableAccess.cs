@@ -138,8 +138,10 @@ internal sealed class TableAccess(
     public JsonElement JsonOf(object row) =>
         StoredJson.Parse(release.Format.WriteValue(row, rowType, refusesNull: false));
 
-    public object KeyIn(TableTransaction tables, Row row) =>
-        Read(tables, TableRow.Of(row).Key, BoundIn(tables).Key, keyType);
+    public object KeyIn(TableTransaction tables, Row row) => KeyOf(tables, TableRow.Of(row).Key);
+
+    public object KeyOf(TableTransaction tables, ReadOnlyMemory<byte> json) =>
+        Read(tables, json, BoundIn(tables).Key, keyType);
 
     /// <summary>The same as <see cref="RowIn"/>, for a row that a handler gets and may put elsewhere.</summary>
     public object Give(TableTransaction tables, Row row)

@@ -46,6 +46,8 @@ internal sealed record TableScan
     /// <summary>The stretches that an upper bound leaves out, although they lie below it.</summary>
     private ImmutableArray<(byte[] Low, byte[] High)> Gaps { get; init; } = [];
 
+    private RowTable Stored => _columns.IsEmpty ? TableHead.Data : TableHead.Entries;
+
     public TableScan Narrow(RangeBound bound)
     {
         if (bound.Kind == BoundKind.StartingWith)
@@ -82,22 +84,46 @@ internal sealed record TableScan
     public IEnumerable<Row> Positions()
     {
         CheckHandler();
-        var stored = _columns.IsEmpty ? TableHead.Data : TableHead.Entries;
-        foreach (var position in (IsDescending ? Stretches().Reverse() : Stretches())
-            .SelectMany(one => _tables.Rows.Between(stored, one.Low, one.High, IsDescending, _asOf)))
+        foreach (var position in InOrder()
+            .SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf)))
         {
             yield return position;
             CheckHandler();
         }
     }
 
+    /// <summary>Passes the first positions. Returns their number, and the range of the others.</summary>
+    public (long Count, TableScan Others) Pass(long most)
+    {
+        CheckHandler();
+        var (count, cost) = (0L, CostOfAPosition());
+        foreach (var (low, high) in most > 0 ? InOrder() : [])
+        {
+            var (passed, last) = _tables.Rows.Pass(
+                Stored, low, high, IsDescending, _asOf, Math.Min(most - count, (_tables.PassesLeft / cost) + 1));
+            _tables.Passes(passed * cost);
+            count += passed;
+            if (last is not null)
+                return (count, Beyond(last));
+        }
+
+        return (count, most > 0 ? this with { Low = High } : this);
+    }
+
     public RaftItem<TKey, TRow> ItemAt<TKey, TRow>(Row position)
     {
-        var row = _columns.IsEmpty
-            ? position
-            : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf);
-        _tables.Charge(row);
+        var row = RowAt(position);
         return new((TKey)_table.KeyIn(_tables, row), (TRow)_table.Give(_tables, row));
+    }
+
+    public object KeyAt(Row position)
+    {
+        var table = _table.BoundIn(_tables);
+        if (_columns.IsEmpty || !KeyJson.Supports(table.Key.Stored))
+            return _table.KeyIn(_tables, RowAt(position));
+        _tables.Passes(TableLimits.EntriesOfAKey);
+        var name = IndexEntries.KeyOfRow(position, table).Name.Span[table.Stored.Prefix.Length..];
+        return _table.KeyOf(_tables, KeyJson.Of(name, table.Key.Stored));
     }
 
     /// <summary>A token has no id, so it survives the rebuild of its index. Its format never changes.</summary>
@@ -114,8 +140,7 @@ internal sealed record TableScan
         if (TokenKey.Open(token) is not { Length: >= sizeof(uint) } bytes
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != ChecksumOf(bytes.AsSpan(sizeof(uint))))
             throw new InvalidPageTokenException();
-        byte[] last = [.. List, .. bytes.AsSpan(sizeof(uint))];
-        return IsDescending ? Between(Low, last) : Between([.. last, 0], High);
+        return Beyond([.. List, .. bytes.AsSpan(sizeof(uint))]);
     }
 
     /// <summary>
@@ -135,6 +160,18 @@ internal sealed record TableScan
     }
 
     private static int Compare(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
+
+    private TableScan Beyond(byte[] last) => IsDescending ? Between(Low, last) : Between([.. last, 0], High);
+
+    private Row RowAt(Row position) => _tables.Charge(
+        _columns.IsEmpty ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf))!;
+
+    private long CostOfAPosition() =>
+        _columns.IsEmpty && _tables.SizeOf(_table.BoundIn(_tables).Stored) is (> 0 and var rows, var bytes)
+            ? Math.Max(1, bytes / rows / TableLimits.BytesOfAnEntry)
+            : 1;
+
+    private IEnumerable<(byte[] Low, byte[] High)> InOrder() => IsDescending ? Stretches().Reverse() : Stretches();
 
     /// <summary>The range without its gaps, in ascending order.</summary>
     private IEnumerable<(byte[] Low, byte[] High)> Stretches()
@@ -177,37 +214,4 @@ internal sealed record TableScan
         if (_table.Current != _tables)
             throw new InvalidOperationException($"This range of {_table.Name} belongs to a handler that has ended");
     }
-}
-
-/// <summary>The public form of a <see cref="TableScan"/>.</summary>
-internal sealed class TableRange<TBound, TKey, TRow>(TableScan scan) : RaftRange<TBound, RaftItem<TKey, TRow>>
-{
-    public override RaftRange<TBound, RaftItem<TKey, TRow>> Descending() =>
-        new TableRange<TBound, TKey, TRow>(scan with { IsDescending = true });
-
-    public override RaftPage<RaftItem<TKey, TRow>> Page(int size, string? token = null)
-    {
-        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, TableLimits.ReadRows);
-        var (items, last) = (new List<RaftItem<TKey, TRow>>(), default(Row));
-        foreach (var position in (string.IsNullOrEmpty(token) ? scan : scan.Beyond(token)).Positions())
-        {
-            if (items.Count == size)
-                return new(new(items), scan.TokenOf(last!));
-            items.Add(scan.ItemAt<TKey, TRow>(last = position));
-        }
-
-        return new(new(items), null);
-    }
-
-    public override IEnumerator<RaftItem<TKey, TRow>> GetEnumerator() =>
-        scan.Positions().Select(scan.ItemAt<TKey, TRow>).GetEnumerator();
-
-    internal override RaftRange<TRest, RaftItem<TKey, TRow>> Match<TRest>(
-        RangeBound bound, Func<TBound, int> sideOf, Func<TBound, TRest> restOf) =>
-        new TableRange<TRest, TKey, TRow>(scan.Narrow(bound));
-
-    private protected override RaftRange<TBound, RaftItem<TKey, TRow>> Limit(
-        RangeBound bound, Func<TBound, int> sideOf) =>
-        new TableRange<TBound, TKey, TRow>(scan.Narrow(bound));
 }

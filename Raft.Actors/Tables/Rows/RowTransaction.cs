@@ -83,6 +83,28 @@ internal sealed class RowTransaction(
         }
     }
 
+    /// <summary>Passes the first rows of <see cref="Between"/> as <see cref="RowCounting"/> does.</summary>
+    public (long Count, byte[]? Last) Pass(
+        RowTable table, byte[] low, byte[] high, bool isDescending, RowChanges asOf, long most)
+    {
+        if (low.AsSpan().SequenceCompareTo(high) >= 0)
+            return default;
+        var (from, to) = (Row.Key(table, low), Row.Key(table, high, -1));
+        var direction = isDescending ? Row.Backward : Row.Forward;
+        var recent = applied.InMemory(isDescending ? to : from, direction).TakeWhile(row => row.IsBetween(from, to));
+        var logged = RowLayer.Over(unapplied?.Between(from, to, isDescending) ?? [], recent, direction);
+        try
+        {
+            var changes = RowLayer.Over(asOf.Between(from, to, isDescending), logged, direction);
+            return RowCounting.Pass(applied.Disk, changes, (from, to), isDescending, most);
+        }
+        catch (Exception broken)
+        {
+            _diskFailure ??= broken;
+            throw;
+        }
+    }
+
     private IEnumerable<Row> Merged(Row low, Row high, bool isDescending, RowChanges own)
     {
         var direction = isDescending ? Row.Backward : Row.Forward;

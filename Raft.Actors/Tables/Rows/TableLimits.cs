@@ -11,6 +11,12 @@ internal static class TableLimits
     /// <summary>What a handler may read on the node's thread, which sends no heartbeat meanwhile.</summary>
     public const int ReadRows = 10_000, ReadBytes = 64 << 20;
 
+    /// <summary>The entries that it may count or skip. A key without its row costs as much as ten.</summary>
+    public const int PassedEntries = 1_000_000, EntriesOfAKey = 10;
+
+    /// <summary>A range by key passes the rows themselves. So many of their bytes cost as much as an entry.</summary>
+    public const int BytesOfAnEntry = 256;
+
     public const int Indexes = 256;
 }
 

@@ -21,7 +21,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The faults in the stored values that it has read.</summary>
     private HashSet<string>? _storedFaults;
 
-    private long _readRows, _readBytes;
+    private long _readRows, _readBytes, _passed;
 
     public RowTransaction Rows => rows;
 
@@ -168,11 +168,14 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Undoes a handler. A temporary obstacle stays, because it decides the outcome of the entry.</summary>
     public void RollBack(RowChanges savepoint)
     {
-        (rows.Changes, _readRows, _readBytes) = (savepoint, 0, 0);
+        (rows.Changes, _readRows, _readBytes, _passed) = (savepoint, 0, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
         (_hidden, _missedRemovals, TablesUsed) = (null, null, null);
     }
+
+    /// <summary>How many more entries the handler may pass.</summary>
+    public long PassesLeft => IsInBackground ? long.MaxValue / 2 : Math.Max(0, TableLimits.PassedEntries - _passed);
 
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>
     public Row? Charge(Row? row)
@@ -188,10 +191,19 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
                 + "index or pages, or register a query with inBackground: true"));
     }
 
+    /// <summary>Counts the entries that a handler passes without their rows.</summary>
+    public void Passes(long entries)
+    {
+        if ((_passed += entries) > TableLimits.PassedEntries && !IsInBackground)
+            throw Fail(CommandFailedException.TooLarge(
+                $"the handler counts or skips more than {TableLimits.PassedEntries} entries. Narrow the range, or "
+                + "register a query with inBackground: true"));
+    }
+
     /// <summary>The largest share that the handler has used of its limits for rows and bytes, from 0 to 1.</summary>
     public double UsedShare => Math.Min(1, Math.Max(
         Math.Max((double)_readRows / TableLimits.ReadRows, (double)_readBytes / TableLimits.ReadBytes),
-        (double)rows.Changes.Bytes / MaxResultBytes));
+        Math.Max((double)_passed / TableLimits.PassedEntries, (double)rows.Changes.Bytes / MaxResultBytes)));
 
     /// <summary>Fails if the result would be too large with some more bytes.</summary>
     public void CheckSize(long more = 0)

@@ -28,8 +28,7 @@ public sealed class Lending : RaftTableMachine
 
         Command((Lend lend) => loans.Set(lend.Book, lend.Loan));
         Query((AllLoans query) => loans.Seek().Page(50, query.Next));
-        Query((BooksOf query) =>
-            loans.Seek(loan => loan.Member).At(query.Member).Page(50, query.Next).Select(item => item.Key));
-        Query((CountOverdue query) => loans.Seek(loan => loan.Due).Before(query.Today).Count(), inBackground: true);
+        Query((BooksOf query) => loans.Seek(loan => loan.Member).At(query.Member).Keys.Page(50, query.Next));
+        Query((CountOverdue query) => loans.Seek(loan => loan.Due).Before(query.Today).Count());
     }
 }

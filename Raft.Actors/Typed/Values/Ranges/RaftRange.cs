@@ -16,6 +16,8 @@ namespace Raft.Actors.Machines;
 /// <typeparam name="TItem">The type of the items.</typeparam>
 public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
 {
+    private const int MaxPageSize = 10_000;
+
     private static readonly bool HasEnum = KeyOrder.HasEnum(typeof(TKey));
 
     private protected RaftRange()
@@ -51,10 +53,38 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
     /// <exception cref="ArgumentOutOfRangeException">The size is outside its limits.</exception>
     public abstract RaftPage<TItem> Page(int size, string? token = null);
 
+    /// <summary>
+    /// Returns the items from an offset on, and the number of all items, as a page with a number needs. A page by token
+    /// is cheaper, and misses no item when earlier ones are removed.
+    /// </summary>
+    /// <param name="offset">The number of items before the page.</param>
+    /// <param name="size">The most items, 1 to 10,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The offset or the size is outside its limits.</exception>
+    public RaftOffsetPage<TItem> PageAt(int offset, int size)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        CheckPageSize(size);
+        var (skipped, rest) = Pass(offset);
+        return new(new(rest.Take(size)), checked(skipped + rest.Count()));
+    }
+
+    /// <summary>Returns the number of items. That of a table reads none of their rows.</summary>
+    public abstract int Count();
+
+    /// <summary>Leaves out the first items. A table reads none of their rows.</summary>
+    public IEnumerable<TItem> Skip(int count)
+    {
+        foreach (var item in Pass(count).Others)
+            yield return item;
+    }
+
     /// <inheritdoc/>
     public abstract IEnumerator<TItem> GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>The same range with only the key of each item.</summary>
+    internal abstract RaftRange<TKey, TItemKey> KeysBy<TItemKey>(Func<TItem, TItemKey> keyOf);
 
     /// <summary>Keeps the items whose keys have the same beginning. Further bounds apply to the rest.</summary>
     /// <param name="bound">The beginning.</param>
@@ -70,6 +100,15 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
         var compare = ComparedWith(first);
         return Match(new(BoundKind.Under, first!, typeof(TFirst)), key => compare(firstOf(key)), restOf);
     }
+
+    private protected static void CheckPageSize(int size)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPageSize);
+    }
+
+    /// <summary>Passes the first items. Returns their number, and the range of the others.</summary>
+    private protected abstract (int Skipped, RaftRange<TKey, TItem> Others) Pass(int count);
 
     /// <summary>Keeps the items on one side of a bound, which may move from one page to the next.</summary>
     private protected abstract RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf);

@@ -7,6 +7,13 @@ namespace Raft.Actors.Machines;
 /// </summary>
 public static class RaftRanges
 {
+    /// <param name="range">A range of a table or a map.</param>
+    extension<TBound, TKey, TValue>(RaftRange<TBound, RaftItem<TKey, TValue>> range)
+    {
+        /// <summary>The same range with only the keys. That of an index usually reads no rows.</summary>
+        public RaftRange<TBound, TKey> Keys => range.KeysBy(item => item.Key);
+    }
+
     /// <summary>Returns all items of a map as a range, sorted by key.</summary>
     public static RaftRange<TKey, RaftItem<TKey, TValue>> Seek<TKey, TValue>(this RaftMap<TKey, TValue> map)
         where TKey : notnull =>

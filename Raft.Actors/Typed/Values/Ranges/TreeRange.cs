@@ -8,8 +8,6 @@ namespace Raft.Actors.Machines;
 internal sealed record TreeRange<TPosition, TValue, TItem>(
     SortedTree<TPosition, TValue> Tree, Func<TPosition, TValue, TItem> ItemOf, PageTokens<TPosition> Tokens)
 {
-    private const int MaxPageSize = 10_000;
-
     private Func<TPosition, int> SideOf { get; init; } = _ => 0;
 
     /// <summary>Only the bounds that say which list this is. A token outside them is from another list.</summary>
@@ -34,8 +32,6 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
 
     private RaftPage<TItem> Page(int size, string? token)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, MaxPageSize);
         var sideOf = string.IsNullOrEmpty(token) ? SideOf : Narrow(SideOf, Beyond(token));
         var found = Entries(sideOf).Take(size + 1).ToList();
         var next = found.Count > size ? Tokens.Write(found[size - 1].Key, IsDescending, PrefixLength) : null;
@@ -47,6 +43,11 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
         var last = Tokens.Read(token, IsDescending, PrefixLength);
         if (SideOfList(last) != 0)
             throw new InvalidPageTokenException();
+        return After(last);
+    }
+
+    private Func<TPosition, int> After(TPosition last)
+    {
         var order = KeyOrder.Of<TPosition>();
         if (IsDescending)
             return position => order.Compare(position, last) < 0 ? 0 : 1;
@@ -58,10 +59,27 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
     {
         public override RaftRange<TKey, TItem> Descending() => (range with { IsDescending = true }).By(keyOf);
 
-        public override RaftPage<TItem> Page(int size, string? token = null) => range.Page(size, token);
+        public override RaftPage<TItem> Page(int size, string? token = null)
+        {
+            CheckPageSize(size);
+            return range.Page(size, token);
+        }
+
+        public override int Count() => range.Entries(range.SideOf).Count();
 
         public override IEnumerator<TItem> GetEnumerator() =>
             range.Entries(range.SideOf).Select(entry => range.ItemOf(entry.Key, entry.Value)).GetEnumerator();
+
+        internal override RaftRange<TKey, TItemKey> KeysBy<TItemKey>(Func<TItem, TItemKey> ofItem) =>
+            new TreeRange<TPosition, TValue, TItemKey>(
+                range.Tree, (position, value) => ofItem(range.ItemOf(position, value)), range.Tokens)
+            {
+                SideOf = range.SideOf,
+                SideOfList = range.SideOfList,
+                IsInGap = range.IsInGap,
+                IsDescending = range.IsDescending,
+                PrefixLength = range.PrefixLength,
+            }.By(keyOf);
 
         internal override RaftRange<TRest, TItem> Match<TRest>(
             RangeBound bound, Func<TKey, int> sideOf, Func<TKey, TRest> restOf)
@@ -75,6 +93,14 @@ internal sealed record TreeRange<TPosition, TValue, TItem>(
                     : range.PrefixLength,
             };
             return matching.By(position => restOf(keyOf(position)));
+        }
+
+        private protected override (int Skipped, RaftRange<TKey, TItem> Others) Pass(int count)
+        {
+            var (skipped, last) = range.Entries(range.SideOf).Take(count)
+                .Aggregate((Count: 0, Last: default(TPosition)!), (passed, entry) => (passed.Count + 1, entry.Key));
+            var rest = skipped == 0 ? range : range with { SideOf = Narrow(range.SideOf, range.After(last)) };
+            return (skipped, rest.By(keyOf));
         }
 
         private protected override RaftRange<TKey, TItem> Limit(RangeBound bound, Func<TKey, int> sideOf)

@@ -1,4 +1,5 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Storage.State;
 using Raft.Specs.Pure.Tables;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -18,6 +19,13 @@ internal static class TableMutants
             "null, _deleted), _applied) { OnWrongEntry", "_unapplied.Rows, _deleted), _applied) { OnWrongEntry")
         {
             Spec = Simulated,
+        },
+        new("tables: a count includes deleted rows", nameof(RowCounting),
+            "(order > 0 || !changed.Current.IsDeleted) && ", "") { Spec = nameof(RangeCountSpecs) },
+        new("tables: a count sees the changes after its range began", nameof(TableScan),
+            "IsDescending, _asOf, Math.Min(", "IsDescending, _tables.Rows.Changes, Math.Min(")
+        {
+            Spec = nameof(RangeCountSpecs),
         },
         new("tables: an applied row hides a later uncommitted one", nameof(UnappliedResults),
             "Forget(first.Result)", "Rows = new()") { Spec = Commands },

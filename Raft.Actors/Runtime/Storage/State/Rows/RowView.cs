@@ -47,13 +47,14 @@ internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowL
     }
 
     /// <summary>The rows of a table from a key on, also the deleted ones.</summary>
-    public IEnumerable<Row> Merged(Row key, int direction)
-    {
-        var rows = Recent.From(key, direction);
-        if (Captured is not null)
-            rows = RowLayer.Over(rows, Captured.From(key, direction), direction);
-        return Disk is null ? rows : RowLayer.Over(rows, Disk.From(key, direction), direction);
-    }
+    public IEnumerable<Row> Merged(Row key, int direction) => Disk is null
+        ? InMemory(key, direction)
+        : RowLayer.Over(InMemory(key, direction), Disk.From(key, direction), direction);
+
+    /// <summary>The same without the disk.</summary>
+    public IEnumerable<Row> InMemory(Row key, int direction) => Captured is null
+        ? Recent.From(key, direction)
+        : RowLayer.Over(Recent.From(key, direction), Captured.From(key, direction), direction);
 
     public InvalidDataException DamageOf(string problem) =>
         Disk?.Database.DamageOf(problem) ?? new InvalidDataException($"The rows in memory are damaged: {problem}");
