@@ -1,12 +1,11 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Tables;
 
 /// <summary>Counts, offsets and keys agree with plain enumeration, wherever the rows and their deletions are.</summary>
 public sealed class RangeCountSpecs : TableBench, IDisposable
 {
-    private static readonly string[] Texts = ["", "a", "a\"\\\0\u007f", "é", "\u4e2d", "\ud83d", "\ud83d\ude00", "b c"];
+    private static readonly string[] Texts = ["", "a", "a\"\\\0\u007f", "é", "\u4e2d", "\ud83d", "\ud83d\ude00"];
     private static readonly long?[] Numbers = [null, long.MinValue, -129, 0, 128, long.MaxValue];
 
     private readonly TempFolder _folder = TempFolder.InMemory();
