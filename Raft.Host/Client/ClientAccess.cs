@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remoting;
 using Raft.Actors.Tls;
 using Raft.Host.Configuration;
 
@@ -84,9 +85,9 @@ internal sealed class ClientAccess
             : PemFiles.IsSignedBy(certificate, chain, _nodes, forServers: true, forClients: false);
         // The library's own message has neither the date nor the names.
         if (!isTrusted)
-            return PemFiles.Lapse(shown) is { } lapse
-                ? throw new InvalidDataException($"the node's certificate {lapse}")
-                : false;
+            throw PemFiles.Lapse(shown) is { } lapse
+                ? new InvalidDataException($"the node's certificate {lapse}")
+                : new UntrustedException(PeerHandshake.NameOf(shown));
         var host = HostNames.InCertificate(((SslStream)sender).TargetHostName);
         var names = shown.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(one => $"{one}")));
@@ -98,4 +99,8 @@ internal sealed class ClientAccess
                 $"the node's certificate is only for {string.Join(", ", names.DefaultIfEmpty(shown.Subject))}. Use "
                 + "such a host, or add this one to raft.host.http.names and run raft init --renew");
     }
+
+    /// <summary>No known authority has signed a node's certificate.</summary>
+    /// <param name="name">Its subject and issuer.</param>
+    public sealed class UntrustedException(string name) : Exception(name);
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Authentication;
 using Raft.Actors.Remoting;
 using Raft.Host.Api;
 
@@ -65,10 +64,14 @@ internal static class StatusProbe
 
     private static NodeView TlsFailure(Uri node, HttpRequestException broken)
     {
-        var why = broken.InnerException is AuthenticationException { InnerException: null } untrusted
-            ? $"the certificate of {node.Authority} is not trusted ({untrusted.Message}): "
-                + "use --ca with the CA that signed it"
-            : $"no secure connection to {node.Authority}: {(broken.InnerException ?? broken).Message}";
+        var why = broken.GetBaseException() switch
+        {
+            ClientAccess.UntrustedException untrusted =>
+                $"the certificate of {node.Authority} is not trusted ({untrusted.Message}): "
+                + "use --ca with the CA that signed it",
+            InvalidDataException wrong => $"no secure connection to {node.Authority}: {wrong.Message}",
+            _ => $"no secure connection to {node.Authority}: {(broken.InnerException ?? broken).Message}",
+        };
         return PermanentFailure(node, why);
     }
 
