@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations.Schema;
+using System.Globalization;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
 
@@ -28,5 +29,7 @@ public sealed class Reports(string file) : DbContext
     // SQLite can print 12.63 as 12.630000000000001. Only its 64-bit integers have more than 15 exact digits.
     private sealed class FifteenDigits() : ValueConverter<decimal, decimal>(
         number => number,
-        read => decimal.IsInteger(read) && Math.Abs(read) <= long.MaxValue ? read : (decimal)(double)read);
+        read => decimal.IsInteger(read) && Math.Abs(read) <= long.MaxValue
+            ? read
+            : decimal.Parse(read.ToString("G15", null), NumberStyles.Float, null));
 }
