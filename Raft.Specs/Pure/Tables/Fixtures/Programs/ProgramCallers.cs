@@ -16,32 +16,42 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
 
     public void SendAny(GeneratedRelease sender)
     {
-        var (key, leader, plan) = (random.Next(Keys), cluster.Leader.Plan, sender.Plan);
+        var key = random.Next(Keys);
         switch (random.Next(10))
         {
-            case < 4:
-                var row = Drawn(plan, key);
-                SendRow("save", sender, sender.Save, key, new() { ["Row"] = row }, model =>
-                    model.Set(plan, leader, key, row));
-                break;
-            case < 6:
-                var patch = plan.Patch.Draw(random)!.AsObject();
-                SendRow("edit", sender, sender.Change, key, new() { ["Patch"] = patch }, model =>
-                {
-                    var edited = leader.Row.View(model.RowFor(leader, key))!;
-                    ReleasePlan.Apply(patch, edited);
-                    return model.Set(leader, leader, key, edited);
-                });
-                break;
+            case < 4: Save(sender, key); break;
+            case < 6: Edit(sender, key); break;
             case < 8: Bump(sender, key, $"{key}-{random.Next(3)}"); break;
-            case 8:
-                var (to, title) = (random.Next(Keys), random.Next(3) == 0 ? null : (string?)leader.Title.Draw(random));
-                Remove(to);
-                Send("copy", new GeneratedMachine.Copy(key, to, title), typeof(bool), (model, _) =>
-                    model.Copy(leader, key, to, title));
-                break;
+            case 8: Copy(key); break;
             default: Remove(key); break;
         }
+    }
+
+    public void Save(GeneratedRelease sender, int key)
+    {
+        var row = Drawn(sender.Plan, key);
+        SendRow("save", sender, sender.Save, key, new() { ["Row"] = row }, model =>
+            model.Set(sender.Plan, cluster.Leader.Plan, key, row));
+    }
+
+    public void Edit(GeneratedRelease sender, int key)
+    {
+        var (leader, patch) = (cluster.Leader.Plan, sender.Plan.Patch.Draw(random)!.AsObject());
+        SendRow("edit", sender, sender.Change, key, new() { ["Patch"] = patch }, model =>
+        {
+            var edited = leader.Row.View(model.RowFor(leader, key))!;
+            ReleasePlan.Apply(patch, edited);
+            return model.Set(leader, leader, key, edited);
+        });
+    }
+
+    public void Copy(int key)
+    {
+        var (leader, to) = (cluster.Leader.Plan, random.Next(Keys));
+        var title = random.Next(3) == 0 ? null : (string?)leader.Title.Draw(random);
+        Remove(to);
+        Send("copy", new GeneratedMachine.Copy(key, to, title), typeof(bool), (model, _) =>
+            model.Copy(leader, key, to, title));
     }
 
     public void Remove(int key) => Send(

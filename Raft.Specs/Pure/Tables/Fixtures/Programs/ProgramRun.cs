@@ -79,20 +79,41 @@ internal sealed class ProgramRun
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Entries).Version < old.Plan.Version);
         for (var left = StepsOfARollout; left > 0; left--)
             Step(old, next);
+        if (next.Plan.Edit == Edit.AddProperty)
+            FillAndRollBack(old, next);
         if (isLast)
             Withdraw(next);
         Complete(next);
     }
 
+    /// <summary>
+    /// Random steps seldom store a value in a new property before an old sender or an old leader meets its row.
+    /// </summary>
+    private void FillAndRollBack(GeneratedRelease old, GeneratedRelease next)
+    {
+        var keys = Enumerable.Range(0, ProgramCallers.Keys).ToList();
+        Deploy(next);
+        keys.ForEach(_callers.Remove);
+        keys.ForEach(key => _callers.Save(next, key));
+        keys.ForEach(key => _callers.Edit(old, key));
+        _cluster.Commit();
+        Deploy(old);
+        keys.ForEach(_callers.Copy);
+        keys.ForEach(key => _callers.Save(old, key));
+        _cluster.Commit();
+    }
+
+    private void Deploy(GeneratedRelease release, Flaw flaw = Flaw.None, bool lacksNotes = false)
+    {
+        Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes));
+        Settle();
+    }
+
     /// <summary>Before the activation, a later release gives a table up, and is rolled back.</summary>
     private void Withdraw(GeneratedRelease release)
     {
-        foreach (var lacksNotes in (bool[])[false, true])
-        {
-            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, Flaw.None, lacksNotes));
-            Settle();
-        }
-
+        Deploy(release);
+        Deploy(release, lacksNotes: true);
         Note("a withdrawn removal");
     }
 
@@ -174,8 +195,7 @@ internal sealed class ProgramRun
         // The flawed build gets its chance first, with all nodes.
         foreach (var flaw in new[] { release.Plan.Flaw, Flaw.None }.Distinct())
         {
-            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw));
-            Settle();
+            Deploy(release, flaw);
             if (Activate(release) is null || flaw != Flaw.None)
                 continue;
             _cluster.Latest.Duplicates(release.Plan).ToList().ForEach(_callers.Remove);
