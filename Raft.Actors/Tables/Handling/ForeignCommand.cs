@@ -73,12 +73,20 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         where variant.Own is not null
         select (found.Value, found.Place, variant);
 
+    /// <summary>All values of a row: its properties, and the single values that have no name.</summary>
     private static ILookup<string, StoredValue> ValuesIn(JsonElement json, ShapePair shapes) =>
         (from found in RecordsIn(json, shapes)
          from part in found.Variant.Properties
          select (
              Path: part.PathIn(found.Record.Path),
              Value: new StoredValue(found.Value.GetProperty(part.Name), part, found.Variant)))
+        .Concat(
+            from one in new ShapePlace(shapes.Stored, shapes.Own, null).ValuesIn(json)
+            let isItem = one.Place.Stored.Name is ""
+            where isItem || ReferenceEquals(one.Place.Stored, shapes.Stored)
+            select (
+                Path: isItem ? $"{one.Place.Path}[]" : one.Place.Path,
+                Value: new StoredValue(one.Value, one.Place.Stored, one.Place)))
         .ToLookup(one => one.Path, one => one.Value);
 
     /// <summary>

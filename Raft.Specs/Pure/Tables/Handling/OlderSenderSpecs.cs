@@ -97,11 +97,46 @@ public sealed class OlderSenderSpecs : TableBench
         Assert.Null(Read(() => items[1].Home));
     }
 
+    [Fact]
+    public void A_default_does_not_replace_a_row_that_is_a_single_value()
+    {
+        Upgrade(50, (Charged pay, int _) => pay.Fee);
+
+        Assert.Contains("value of items.", NeedsUpgrade(() => Send(new Pay(1))));
+    }
+
+    [Fact]
+    public void Or_a_value_in_a_map()
+    {
+        Upgrade(
+            new Fees(new([new("card", 50)]), []),
+            (Charged pay, Fees old) => old with { Rates = old.Rates.SetItem("card", pay.Fee) });
+
+        Assert.Contains("items.Rates", NeedsUpgrade(() => Send(new Pay(1))));
+    }
+
+    [Fact]
+    public void It_can_be_added_to_a_collection_while_another_item_becomes_zero()
+    {
+        var items = Upgrade(
+            new Fees(new([new("card", 50)]), [5]),
+            (Charged pay, Fees old) => new Fees(old.Rates.SetItem("card", 0), [.. old.Paid, pay.Fee]));
+
+        Send(new Pay(1));
+
+        Assert.Equal([5, 0], Read(() => items[1].Paid));
+    }
+
     private RaftTable<int, TRow> Upgrade<TPay, TRow>(Func<TPay, TRow, TRow> change)
+        where TPay : IRaftCommand<int>
+        where TRow : notnull => Upgrade(Ana, change);
+
+    private RaftTable<int, TRow> Upgrade<TOld, TPay, TRow>(TOld row, Func<TPay, TRow, TRow> change)
+        where TOld : notnull
         where TPay : IRaftCommand<int>
         where TRow : notnull
     {
-        Load(Deploy<Account>((release, _) => release.On((Pay _) => 0)), 1, _ => Ana);
+        Load(Deploy<TOld>((release, _) => release.On((Pay _) => 0)), 1, _ => row);
         return Deploy<TRow>((release, items) => release.On((TPay pay) =>
         {
             items.Set(1, change(pay, items[1]));
@@ -117,6 +152,8 @@ public sealed class OlderSenderSpecs : TableBench
     private sealed record Address(string City, int Number, RaftList<Floor> Floors);
 
     private sealed record Account(int Balance, string? Mail, Address? Home);
+
+    private sealed record Fees(RaftMap<string, int> Rates, RaftList<int> Paid);
 
     private sealed record Tracked(int Balance, string? Mail, Address? Home, string? Note = null, int Uses = 0);
 
