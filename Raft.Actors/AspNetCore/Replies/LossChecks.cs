@@ -17,7 +17,8 @@ internal static class LossChecks
 
     public static void AddTo(JsonTypeInfo contract)
     {
-        if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null)
+        if (contract.Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Union
+            || Nullable.GetUnderlyingType(contract.Type) is not null)
             return;
         var (isStored, name) = (new Lazy<bool>(() => IsInMessages(contract.Type)), TypeNames.Show(contract.Type));
         if (HidesData(contract))

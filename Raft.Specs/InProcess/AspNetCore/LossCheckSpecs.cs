@@ -56,6 +56,10 @@ public sealed class LossCheckSpecs
         Assert.Equal("""{"Count":5}""", JsonSerializer.Serialize(new Derived(5), hiding));
     }
 
+    [Fact]
+    public void A_union_of_the_application_stays_as_it_is() =>
+        Assert.Equal("true", JsonSerializer.Serialize(JsonSerializer.Deserialize<Setting>("true", Web), Web));
+
     private static void Check<T>(T value, string? error)
     {
         Passes(value);
@@ -63,6 +67,7 @@ public sealed class LossCheckSpecs
         Passes<RaftList<T>>([value]);
         Passes(new RaftMap<int, T>([KeyValuePair.Create(1, value)]));
         Passes(new RaftPage<T>([value], null));
+        Passes(new RaftOffsetPage<T>([value], 1));
 
         void Passes<TOuter>(TOuter sent)
         {
@@ -81,6 +86,8 @@ public sealed class LossCheckSpecs
         RaftList<WithField> WithField, (int, TwoWays) TwoWays, Complex Complex, WithInit WithInit, Chosen Chosen,
         KeyValuePair<int, int> Pair, Parsed Parsed, Gross Gross, Optional Optional, Shape[] Shapes, Route Route,
         Initialized Initialized) : IRaftCommand<RaftPage<(Iban, Month)>>;
+
+    internal readonly union Setting(bool, string);
 
     internal readonly record struct Positional(int Count);
 
