@@ -17,6 +17,7 @@ internal static class JsonContracts
     {
         if (!HasMembers(contract))
             return;
+        DropGuesses(contract);
         NameSubclasses(contract);
         if (contract.Type.IsAbstract)
             return;
@@ -107,6 +108,25 @@ internal static class JsonContracts
             .SelectMany(parameter => parameter.GetCustomAttributes<SinceAttribute>()).FirstOrDefault()
         : null;
 
+    /// <summary>
+    /// Lets only the stored name tell a subclass. A classifier would overrule it, and the name that System.Text.Json
+    /// infers below a closed type is that of the class, which may be renamed.
+    /// </summary>
+    public static void DropGuesses(JsonTypeInfo contract)
+    {
+        if (contract.PolymorphismOptions?.DerivedTypes is not { } listed)
+            return;
+        contract.TypeClassifier = null;
+        if (!contract.Type.IsDefined(typeof(IsClosedTypeAttribute), inherit: false)
+            || contract.Type.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false))
+            return;
+        for (var at = 0; at < listed.Count; at++)
+        {
+            if (TypeNames.KeyOf(listed[at].DerivedType) is not "" and var name)
+                listed[at] = new JsonDerivedType(listed[at].DerivedType, name);
+        }
+    }
+
     /// <summary>Stores each subclass with its name.</summary>
     public static void NameSubclasses(JsonTypeInfo contract)
     {
@@ -179,7 +199,8 @@ internal static class JsonContracts
     private static void StoreAlways(JsonTypeInfo contract, JsonPropertyInfo member)
     {
         // A zero that is left out would be read as the declared default.
-        if ((member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
+        if (((member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
+                ?? member.DeclaringType.GetCustomAttribute<JsonIgnoreAttribute>())
             is { Condition: JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull })
             member.ShouldSerialize = (_, _) => true;
         else if (member.ShouldSerialize is not null)

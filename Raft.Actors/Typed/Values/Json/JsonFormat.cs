@@ -324,6 +324,8 @@ internal sealed class JsonFormat
             throw new InvalidOperationException(
                 $"{place} is an object, whose type cannot be stored. Use an abstract record or an interface");
         var contract = _options.GetTypeInfo(type);
+        if (contract.Kind == JsonTypeInfoKind.Union)
+            throw StorableTypes.RefusalOfUnion(type, place);
         var parts = new List<(Type Type, string Place)>();
         var version = type.IsEnum ? JsonValues.VersionOf(type) : TypeNames.Of(type)?.Version ?? 1;
         if (contract.Converter is JsonCollections.IConverter)

@@ -22,6 +22,7 @@ internal sealed class FieldContracts : JsonConverterFactory
     {
         if (!JsonContracts.HasMembers(contract))
             return;
+        JsonContracts.DropGuesses(contract);
         NameSubclasses(contract);
         contract.NumberHandling = Readable(contract.NumberHandling);
         var defaults = new List<(FieldInfo Field, object? Value)>();

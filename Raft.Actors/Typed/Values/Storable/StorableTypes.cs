@@ -91,6 +91,8 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
             throw Refusal(path, $"{type.Name}.{change}");
         if (!_seen.Add(type) || IsAtom(type) || HasConverter(type, given))
             return;
+        if (type.IsDefined(typeof(UnionAttribute)))
+            throw RefusalOfUnion(type, path);
         var (kind, items) = (type.IsGenericType ? type.GetGenericTypeDefinition() : type, type.GenericTypeArguments);
         if (Keyed.Contains(kind) && !KeyOrder.Exists(items[0]))
             throw Refusal(path, $"{TypeNames.Show(items[0])} cannot be a key. {KeyOrder.Rule}");
@@ -107,6 +109,11 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
         else
             throw Refusal(path, $"{TypeNames.Show(type)} {RemedyFor(type)}");
     }
+
+    /// <summary>System.Text.Json guesses the case from the value, which a new case can make ambiguous.</summary>
+    public static InvalidOperationException RefusalOfUnion(Type type, string path) => Refusal(
+        path, $"{TypeNames.Show(type)} is a union, whose JSON does not name its case. Use a closed record with a "
+            + "[RaftType] on each subclass, or give the union a JsonConverter");
 
     private static InvalidOperationException Refusal(string path, string problem) =>
         new($"{path} cannot be stored: {problem}");
