@@ -96,12 +96,12 @@ internal sealed record TableScan
     public (long Count, TableScan Others) Pass(long most)
     {
         CheckHandler();
-        var (count, cost) = (0L, CostOfAPosition());
+        var count = 0L;
         foreach (var (low, high) in most > 0 ? InOrder() : [])
         {
-            var (passed, last) = _tables.Rows.Pass(
-                Stored, low, high, IsDescending, _asOf, Math.Min(most - count, (_tables.PassesLeft / cost) + 1));
-            _tables.Passes(passed * cost);
+            var (passed, cost, last) = _tables.Rows.Pass(
+                Stored, low, high, IsDescending, _asOf, (most - count, _tables.PassesLeft));
+            _tables.Passes(passed == 0 ? 0 : Math.Max(cost, TableLimits.EntriesOfASearch));
             count += passed;
             if (last is not null)
                 return (count, Beyond(last));
@@ -165,11 +165,6 @@ internal sealed record TableScan
 
     private Row RowAt(Row position) => _tables.Charge(
         _columns.IsEmpty ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf))!;
-
-    private long CostOfAPosition() =>
-        _columns.IsEmpty && _tables.SizeOf(_table.BoundIn(_tables).Stored) is (> 0 and var rows, var bytes)
-            ? Math.Max(1, bytes / rows / TableLimits.BytesOfAnEntry)
-            : 1;
 
     private IEnumerable<(byte[] Low, byte[] High)> InOrder() => IsDescending ? Stretches().Reverse() : Stretches();
 

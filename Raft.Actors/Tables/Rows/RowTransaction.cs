@@ -84,8 +84,8 @@ internal sealed class RowTransaction(
     }
 
     /// <summary>Passes the first rows of <see cref="Between"/> as <see cref="RowCounting"/> does.</summary>
-    public (long Count, byte[]? Last) Pass(
-        RowTable table, byte[] low, byte[] high, bool isDescending, RowChanges asOf, long most)
+    public (long Count, long Cost, byte[]? Last) Pass(
+        RowTable table, byte[] low, byte[] high, bool isDescending, RowChanges asOf, (long Count, long Cost) most)
     {
         if (low.AsSpan().SequenceCompareTo(high) >= 0)
             return default;

@@ -14,8 +14,8 @@ internal static class TableLimits
     /// <summary>The entries that it may count or skip. A key without its row costs as much as ten.</summary>
     public const int PassedEntries = 1_000_000, EntriesOfAKey = 10;
 
-    /// <summary>A range by key passes the rows themselves. So many of their bytes cost as much as an entry.</summary>
-    public const int BytesOfAnEntry = 256;
+    /// <summary>The least that a count or a skip costs if it finds anything. Its search takes that long.</summary>
+    public const int EntriesOfASearch = 64;
 
     public const int Indexes = 256;
 }

@@ -67,6 +67,33 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
         RaftRange<int?, RaftItem<int, Item>> All() => items.Seek<int?>(one => one.Size);
     }
 
+    [Fact]
+    public void A_handler_may_count_as_many_small_ranges_as_it_may_read_rows_but_not_many_more()
+    {
+        var items = Deploy<Item>();
+        Do(() => items.Set(1, new(1, 1)));
+
+        Assert.Equal(TableLimits.ReadRows, Counts(TableLimits.ReadRows));
+        Assert.Contains("counts or skips more than", Fails(() => Counts(2 * TableLimits.ReadRows)));
+
+        int Counts(int times) => Read(() => Enumerable.Range(0, times).Sum(_ => items.Seek().Count()));
+    }
+
+    [Fact]
+    public void An_entry_with_a_long_value_costs_more()
+    {
+        var items = Deploy<Note>();
+        Engine.Disk.Open(_folder);
+        Load(items, 200, key => new(key <= 100 ? "a" : new string('b', 1000)));
+        Engine.Disk.CaptureChanges(Index)!.Commit();
+
+        Assert.Equal(400_000, Counts("a"));
+        Assert.Contains("counts or skips more than", Fails(() => Counts("b")));
+
+        int Counts(string start) =>
+            Read(() => Enumerable.Range(0, 4000).Sum(_ => items.Seek(one => one.Text).StartingWith(start).Count()));
+    }
+
     private void Check<TKey>(int seed, Func<TKey> key)
         where TKey : notnull
     {
@@ -143,6 +170,8 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
 
     [RaftIndex(nameof(Size), nameof(Age))]
     private sealed record Item([RaftIndex] int? Size, int? Age);
+
+    private sealed record Note([RaftIndex] string Text);
 
     private sealed record Place(string Room, long? Number, Shelf Shelf, (Guid Box, DateOnly Day) Detail);
 }

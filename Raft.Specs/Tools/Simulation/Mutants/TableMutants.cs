@@ -21,9 +21,9 @@ internal static class TableMutants
             Spec = Simulated,
         },
         new("tables: a count includes deleted rows", nameof(RowCounting),
-            "(order > 0 || !changed.Current.IsDeleted) && ", "") { Spec = nameof(RangeCountSpecs) },
+            "order > 0 || !changed.Current.IsDeleted", "order > 0 || hasChanged") { Spec = nameof(RangeCountSpecs) },
         new("tables: a count sees the changes after its range began", nameof(TableScan),
-            "IsDescending, _asOf, Math.Min(", "IsDescending, _tables.Rows.Changes, Math.Min(")
+            "IsDescending, _asOf, (most", "IsDescending, _tables.Rows.Changes, (most")
         {
             Spec = nameof(RangeCountSpecs),
         },

@@ -10,6 +10,7 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
     // For each table: backward, exact and forward. That of a scan is not here while it runs.
     private readonly Statement?[] _unused = new Statement?[layout.Tables.Count * 3];
 
+    private readonly Statement?[] _ranges = new Statement?[layout.Tables.Count * 3];
     private readonly KnownGaps?[] _gaps = new KnownGaps?[layout.Tables.Count];      // in the kept view
     private readonly List<LargeValues> _large = [.. layout.Tables.Select(table => new LargeValues(database, table))];
 
@@ -82,9 +83,15 @@ internal sealed class RowReader(Database database, RowLayout layout) : IDisposab
         }
     }
 
+    /// <summary>Selects the names and values of a range, unverified. Reset it before the next call.</summary>
+    public Statement Between(Row low, Row high, bool isDescending) =>
+        (_ranges[PlaceOf(low, isDescending ? Row.Backward : Row.Forward)] ??= database.Prepare(
+            $"SELECT name, value FROM {low.Table} WHERE name >= ?1 AND name < ?2 ORDER BY name"
+            + (isDescending ? " DESC" : ""))).Bind(1, low.Name.Span).Bind(2, high.Name.Span);
+
     public void Dispose()
     {
-        foreach (var statement in _unused)
+        foreach (var statement in _unused.Concat(_ranges))
             statement?.Dispose();
         _large.ForEach(values => values.Dispose());
         database.Dispose();
