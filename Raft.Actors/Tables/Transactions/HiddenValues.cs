@@ -11,7 +11,7 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
 {
     // By the type of each record that had a hidden value: a path of such a value.
     private readonly Dictionary<Type, string> _removed = [], _read = [];
-    private readonly SortedSet<Row> _keysRead = new(Row.Order);
+    private readonly SortedDictionary<Row, List<object>> _given = new(Row.Order);
     private readonly Dictionary<object, Row> _rowsRead = new(ReferenceEqualityComparer.Instance);
     private readonly RecordOrigins _origins = new(handler);
     private List<(Type Record, string Path)>? _reading;
@@ -40,7 +40,8 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
         var found = _reading = [];
         var row = read();
         _reading = null;
-        _keysRead.Add(key);
+        _given.TryAdd(key, []);
+        _given[key].Add(row);
         foreach (var (record, path) in found.DistinctBy(one => one.Record))
         {
             (_read[record], _read[converted ?? record], _rowsRead[row]) = (path, path, key);
@@ -62,10 +63,18 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
     /// <param name="replaced">The stored row that it replaces, or null.</param>
     /// <param name="value">What it writes.</param>
     public string? Copied(Shape target, Row? replaced, object value) =>
-        replaced is not null && _keysRead.Contains(replaced)
-        && Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) == 0
-            ? null
-            : In(_read, target, type => _origins.MayBeCopied(value, type));
+        In(_read, target, type => _origins.MayBeCopied(value, type) && !Updates(replaced, value, type));
+
+    /// <summary>Whether the records of a type in a value can come from the row that it replaces.</summary>
+    private bool Updates(Row? replaced, object value, Type type)
+    {
+        if (replaced is null || !_given.TryGetValue(replaced, out var given)
+            || Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) != 0)
+            return false;
+        var own = new RecordOrigins(handler);
+        given.ForEach(row => own.Add(row, type));
+        return own.MayBeCopied(value, type);
+    }
 
     private static string? In(Dictionary<Type, string> records, Shape target, Func<Type, bool> counts) =>
         records.Count == 0 ? null : target.Flatten().Select(part => part.Source ?? typeof(void))

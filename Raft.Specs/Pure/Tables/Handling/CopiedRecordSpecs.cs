@@ -14,6 +14,22 @@ public sealed class CopiedRecordSpecs : TableBench
     }
 
     [Fact]
+    public void So_is_one_that_replaces_a_row_which_the_handler_has_read()
+    {
+        var products = RollBack<Product, OldProduct>(new("tea", 5, Vat: 7), items => add =>
+        {
+            var (first, second) = (items[1], items[2]);
+            items.Set(2, (add.Number == 1 ? first : second).Named(add.Name));
+        });
+        Do(() => products.Set(2, new("milk", 2)));
+
+        NeedsUpgrade(() => Send(new Add("green tea", 1)));
+        Send(new Add("oat milk", 2));
+
+        Assert.Equal(new("oat milk", 2), Read(() => products[2]));
+    }
+
+    [Fact]
     public void A_new_record_may_have_the_same_values()
     {
         var products = RollBack<Product, OldProduct>(
