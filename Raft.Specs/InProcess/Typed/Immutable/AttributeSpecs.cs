@@ -16,9 +16,9 @@ public sealed class AttributeSpecs
     [Fact]
     public void System_Text_Json_has_no_attribute_besides_these() => Assert.Equal(
         [
-            "Constructor", "Converter", "DerivedType", "ExtensionData", "Ignore", "Include", "NumberHandling",
-            "ObjectCreationHandling", "Polymorphic", "PropertyName", "PropertyOrder", "Required",
-            "Serializable", "SourceGenerationOptions", "StringEnumMemberName", "UnmappedMemberHandling",
+            "Constructor", "Converter", "DerivedType", "ExtensionData", "Ignore", "Include", "NamingPolicy",
+            "NumberHandling", "ObjectCreationHandling", "Polymorphic", "PropertyName", "PropertyOrder", "Required",
+            "Serializable", "SourceGenerationOptions", "StringEnumMemberName", "Union", "UnmappedMemberHandling",
         ],
         typeof(JsonAttribute).Assembly.ExportedTypes.Where(type => type.IsSubclassOf(typeof(Attribute)))
             .Select(type => type.Name["Json".Length..^"Attribute".Length]).Where(name => name.Length > 0).Order());
@@ -26,6 +26,9 @@ public sealed class AttributeSpecs
     [Fact]
     public void Names_order_and_converters_are_honoured() =>
         IsStoredAs("""{"Last":1,"id":2,"Size":"XL"}""", new Named(2, Size.Large, Size.Large));
+
+    [Fact]
+    public void A_naming_policy_is_honoured() => IsStoredAs("""{"unit_price":2}""", new Snake(2));
 
     [Fact]
     public void The_names_of_subclasses_are_honoured_and_missing_ones_come_from_RaftType() => IsStoredAs(
@@ -99,6 +102,9 @@ public sealed class AttributeSpecs
     {
         public Shrunk(string count) : this(count.Length) { }
     }
+
+    [JsonNamingPolicy(JsonKnownNamingPolicy.SnakeCaseLower)]
+    private sealed record Snake(int UnitPrice);
 
     private sealed record Counted(int Count);
 
