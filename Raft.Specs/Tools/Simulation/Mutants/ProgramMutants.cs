@@ -29,6 +29,8 @@ internal static class ProgramMutants
             "_origins.MayBeCopied(value, type)", "type != typeof(void)"),
         Of("a null erases a value under another name", nameof(ForeignCommand),
             "return (isAsNew && gained.Exists(one => one.IsDefault))\n|| (", "return has is null && ("),
+        Of("an old sender's default replaces a single value", nameof(ForeignCommand),
+            "where isItem || ReferenceEquals(one.Place.Stored, shapes.Stored)", "where isItem"),
         Of("a migration discards what it has not named", nameof(MigrationCopy),
             "discards?.Compare(migration.Source.JsonOf(old), converter.OldForm(next));", ""),
         Of("a copy with a failing row is ready", nameof(MigrationCopy),

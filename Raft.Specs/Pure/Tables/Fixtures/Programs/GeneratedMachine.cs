@@ -15,7 +15,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     private readonly GeneratedRelease _release;
     private readonly RaftTable _rows;
-    private readonly RaftTable<int, int> _even, _odd;
+    private readonly RaftTable<int, int> _even, _odd, _limits;
 
     public GeneratedMachine(GeneratedRelease release, Flaw flaw, bool lacksNotes = false)
     {
@@ -23,6 +23,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
         _rows = (RaftTable)Call(nameof(Rows), [KeyTypeOf(plan), release.Row])!;
         _even = Table<int, int>(plan.HasSplitCounts ? "even" : "counts");
         _odd = plan.HasSplitCounts ? Table<int, int>("odd") : _even;
+        _limits = Table<int, int>("limits");
         if (lacksNotes)
             Unrelated("notes");
         else
@@ -82,12 +83,18 @@ internal sealed class GeneratedMachine : RaftTableMachine
             ReleasePlan.Apply(edit["Patch"]!, row);
             Set(key, row);
         });
-        On(_release.Bump, (key, _) => CountsOf(key).Set(key, CountsOf(key).GetValueOrDefault(key) + 1));
+        On(_release.Bump, (key, bump) =>
+        {
+            CountsOf(key).Set(key, CountsOf(key).GetValueOrDefault(key) + 1);
+            if (bump["Limit"] is { } limit)
+                _limits.Set(key, (int)limit);
+        });
         Call(nameof(Answers), [_release.Load, _release.Reply]);
         Command((Remove remove) => Access.Remove(KeyOf(remove.Key)));
         Command(_release.Copier.CreateDelegate<Func<Copy, bool>>(
             (Func<object, Func<object, string, object>, bool>)((copy, with) => Run((Copy)copy, with))));
-        Query((CountOf count) => CountsOf(count.Key).GetValueOrDefault(count.Key));
+        Query((CountOf of) =>
+            new Counted(CountsOf(of.Key).GetValueOrDefault(of.Key), _limits.GetValueOrDefault(of.Key)));
         Query((Find find) =>
         {
             var row = Expression.Parameter(_release.Row);
@@ -166,7 +173,9 @@ internal sealed class GeneratedMachine : RaftTableMachine
     public sealed record Copy(int From, int To, string? Title) : IRaftCommand<bool>;
 
     [RaftType("count")]
-    public sealed record CountOf(int Key) : IRaftQuery<int>;
+    public sealed record CountOf(int Key) : IRaftQuery<Counted>;
+
+    public sealed record Counted(int Count, int Limit);
 
     [RaftType("find")]
     public sealed record Find(string Property, string Json) : IRaftQuery<int[]>;

@@ -21,8 +21,9 @@ internal sealed class GeneratedRelease
         var command = typeof(IRaftCommand<>).MakeGenericType(Reply);
         Save = types.Record(new("", PartKind.Record, key, plan.Row), $"save-{plan.Generation}", command, known);
         Change = types.Record(new("", PartKind.Record, key, plan.Patch), $"edit-{plan.Generation}", command);
+        Part[] limit = plan.HasLimit ? [new("Limit", PartKind.Int) { Default = "0" }] : [];
         Bump = types.Record(
-            new("", PartKind.Record, new Part("Id", PartKind.Text), key), $"bump-{plan.OnceGeneration}", command,
+            new("", PartKind.Record, [new("Id", PartKind.Text), key, .. limit]), $"bump-{plan.OnceGeneration}", command,
             once: EmittedTypes.Mark<RaftOnceAttribute>([], ("Continues", plan.OnceGeneration > 1 ? "bump-1" : null)));
         Load = types.Record(new("", PartKind.Record, key), "load", typeof(IRaftQuery<>).MakeGenericType(Reply));
         Copier = types.HandlerWith(Row, plan.Title);

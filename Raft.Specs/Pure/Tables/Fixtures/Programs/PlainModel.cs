@@ -15,6 +15,9 @@ internal sealed record PlainModel(
 {
     public static readonly PlainModel Empty = new(1, ImmutableSortedDictionary<int, JsonObject>.Empty, [], []);
 
+    /// <summary>The last limit that a sender has given for each key.</summary>
+    public ImmutableDictionary<int, int> Limits { get; init; } = [];
+
     /// <summary>A row as the handlers of a release get it, with the properties of all other releases.</summary>
     public JsonObject? RowFor(ReleasePlan node, int key) => Rows.GetValueOrDefault(key) is { } row
         ? Converts(node) ? node.Convert(row, keepsOld: true) : row.DeepClone().AsObject()

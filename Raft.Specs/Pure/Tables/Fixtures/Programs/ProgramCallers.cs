@@ -21,7 +21,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         {
             case < 4: Save(sender, key); break;
             case < 6: Edit(sender, key); break;
-            case < 8: Bump(sender, key, $"{key}-{random.Next(3)}"); break;
+            case < 8: Bump(sender, key, $"{key}-{random.Next(6)}"); break;
             case 8: Copy(key); break;
             default: Remove(key); break;
         }
@@ -62,10 +62,10 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
     public bool Load(GeneratedRelease caller, EngineCluster.Node node, int key)
     {
         var model = cluster.ModelAt(node.Applied);
-        if (Ask("count", node, new GeneratedMachine.CountOf(key), typeof(int)) is int count
-            && count != model.Counts.GetValueOrDefault(key))
-            throw new CheckFailed(
-                $"{key} is counted {count} times, and the model has {model.Counts.GetValueOrDefault(key)}");
+        var counted =
+            new GeneratedMachine.Counted(model.Counts.GetValueOrDefault(key), model.Limits.GetValueOrDefault(key));
+        if (Ask("count", node, new GeneratedMachine.CountOf(key), counted.GetType()) is { } got && !counted.Equals(got))
+            throw new CheckFailed($"{key} has {got}, and the model {counted}");
         var reply = Ask("load", node, ObjectOf(new JsonObject { ["Key"] = key }, caller.Load), caller.Reply);
         Compare(caller, reply, model.ReplyOf(node.Plan, key), model);
         return reply is not null;
@@ -120,10 +120,12 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
     }
 
     private void Bump(GeneratedRelease sender, int key, string id) => Send(
-        "bump", ObjectOf(new JsonObject { ["Id"] = id, ["Key"] = key }, sender.Bump), sender.Reply, (model, reply) =>
+        "bump", BumpOf(sender, key, id), sender.Reply, (model, reply) =>
         {
             if (!model.Replies.ContainsKey(id))
             {
+                if (sender.Plan.HasLimit)
+                    model = model with { Limits = model.Limits.SetItem(key, id[^1]) };
                 model = model with { Counts = model.Counts.SetItem(key, model.Counts.GetValueOrDefault(key) + 1) };
                 model = model with { Replies = model.Replies.Add(id, model.ReplyOf(cluster.Leader.Plan, key)) };
             }
@@ -132,6 +134,14 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
             Compare(sender, reply, model.Replies[id], model);
             return model;
         });
+
+    private static object BumpOf(GeneratedRelease sender, int key, string id)
+    {
+        var json = new JsonObject { ["Id"] = id, ["Key"] = key };
+        if (sender.Plan.HasLimit)
+            json["Limit"] = (int)id[^1];
+        return ObjectOf(json, sender.Bump);
+    }
 
     private void SendRow(
         string kind, GeneratedRelease sender, Type type, int key, JsonObject json, Func<PlainModel, PlainModel> change)

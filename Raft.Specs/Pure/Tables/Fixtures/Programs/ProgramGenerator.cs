@@ -44,6 +44,7 @@ internal sealed class ProgramGenerator(int seed)
         Edit.Handler => next,
         Edit.Reply => next with { RepliesWithCount = !next.RepliesWithCount },
         Edit.NewOnceCommand => next with { OnceGeneration = next.OnceGeneration + 1 },
+        Edit.AddArgument => next.HasLimit ? null : next with { HasLimit = true },
         Edit.AddTable => next.HasSpareTable ? null : next with { HasSpareTable = true },
         Edit.SplitOrMerge => next with { HasSplitCounts = !next.HasSplitCounts },
         Edit.Default => Change(next, part => part is { Kind: PartKind.Int, Default: not null }, part => part with

@@ -16,6 +16,7 @@ internal enum Edit
     AddMember,
     AddSubclass,
     AddProperty,
+    AddArgument,
     Renumber,
     RenameProperty,
     RenameMember,
@@ -68,6 +69,9 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
     public bool HasSplitCounts { get; init; }
 
     public bool RepliesWithCount { get; init; }
+
+    /// <summary>Whether the command that counts also has a limit, which it stores as a row of its own.</summary>
+    public bool HasLimit { get; init; }
 
     public bool HasSpareTable { get; init; }
 
