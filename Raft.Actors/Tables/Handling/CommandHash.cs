@@ -30,6 +30,12 @@ internal static class CommandHash
             // It does not fit the catalog, so only the same JSON is a repetition.
         }
 
+        return OfComplete(json, salt);
+    }
+
+    /// <summary>The same for JSON that has exactly the properties of that revision.</summary>
+    public static byte[] OfComplete(ReadOnlyMemory<byte> json, ReadOnlySpan<byte> salt)
+    {
         var to = new CompactWriter(json.Length + salt.Length + 16).Blob(salt);
         Write(to, StoredJson.Parse(json));
         return [0, .. SHA256.HashData(to.Written.Span)];
@@ -49,8 +55,12 @@ internal static class CommandHash
                 break;
             case JsonValueKind.Object:
                 to.Number(value.GetPropertyCount());
-                foreach (var part in value.EnumerateObject().OrderBy(part => part.Name, StringComparer.Ordinal))
-                    Write(to.Text(part.Name), part.Value);
+                var (parts, count) = (new (string Name, JsonElement Value)[value.GetPropertyCount()], 0);
+                foreach (var part in value.EnumerateObject())
+                    parts[count++] = (part.Name, part.Value);
+                parts.AsSpan().Sort(static (one, other) => string.CompareOrdinal(one.Name, other.Name));
+                foreach (var (name, inner) in parts)
+                    Write(to.Text(name), inner);
                 break;
             default: break;
         }
@@ -59,6 +69,8 @@ internal static class CommandHash
     /// <summary>Significant digits and an exponent, so that 1.50 equals 1.5 and 15e-1.</summary>
     private static string Normalized(string number)
     {
+        if (number is [.., not '0'] && !number.AsSpan().ContainsAny('.', 'e', 'E'))
+            return $"{number}e0";
         var parts = number.Split('e', 'E');
         var point = parts[0].IndexOf('.', StringComparison.Ordinal);
         var digits = parts[0].Replace(".", "", StringComparison.Ordinal).TrimStart('-', '0');

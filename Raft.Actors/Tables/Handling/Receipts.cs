@@ -166,7 +166,7 @@ internal sealed class Receipts(
         var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
         tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written), FormerRow.Of(null));
         var revision = Math.Min(command.Revision, tables.Catalog.Revision);
-        value.Number(revision).Blob(asHash ? HashAt(revision) : command.Json.Span).Blob(reply.Span);
+        value.Number(revision).Blob(asHash ? HashAt(revision, shapes) : command.Json.Span).Blob(reply.Span);
         if (shapes is not null)
             value.Number(StoredReply.Register(tables, shapes));
         if (shapes is not null && !tables.HasMetHidden && tables.Binding.KnowsUpTo is { } known)
@@ -202,15 +202,22 @@ internal sealed class Receipts(
     /// <summary>
     /// Two commands that share their keys never repeat each other, because their replies may differ in unit.
     /// </summary>
-    private byte[] HashAt(long revision) => CommandHash.Of(
-        command, tables.Binding[MessageKind.Command, command.Name].Stored, revision,
-        IsContinued ? new CompactWriter().Raw(key.Name.Span).Text(command.Name).Written.Span : key.Name.Span);
+    private ReadOnlySpan<byte> Salt =>
+        IsContinued ? new CompactWriter().Raw(key.Name.Span).Text(command.Name).Written.Span : key.Name.Span;
+
+    /// <summary>A sender with this release's shapes has written all properties that the catalog has.</summary>
+    private byte[] HashAt(long revision, RequestShapes? own = null) =>
+        tables.Binding[MessageKind.Command, command.Name] is var shapes && shapes.KnowsAll
+        && revision == tables.Catalog.Revision && own?.HasRequestOf(command.SenderHash) == true
+            ? CommandHash.OfComplete(command.Json, Salt)
+            : CommandHash.Of(command, shapes.Stored, revision, Salt);
 
     /// <summary>Both get the catalog's values for what they lack, so an added property is no difference.</summary>
     private bool IsRepetitionOf(ReadOnlyMemory<byte> first, long revision)
     {
         if (CommandHash.IsOne(first))
-            return first.Span.SequenceEqual(HashAt(revision));
+            return first.Span.SequenceEqual(CommandHash.OfComplete(command.Json, Salt))
+                || first.Span.SequenceEqual(HashAt(revision));
         var shape = tables.Binding[MessageKind.Command, command.Name].Stored;
         try
         {
