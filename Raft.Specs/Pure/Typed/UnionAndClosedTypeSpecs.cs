@@ -47,6 +47,13 @@ public sealed class UnionAndClosedTypeSpecs
     public void A_type_that_leaves_out_zeros_and_nulls_stores_them() => Assert.All(
         Formats(null), format => Assert.Equal("""{"Count":0,"Note":null}""", Stored(format, new Sparse(0, null))));
 
+    [Fact]
+    public void So_does_a_subclass_with_those_that_it_inherits() => Assert.All(Formats(null), format =>
+    {
+        Assert.Equal("""{"Count":0}""", Stored(format, new SparseHeir(0)));
+        Assert.Equal("""{"Count":0}""", Stored(format, new HeirOfSparse(0)));
+    });
+
     private static JsonFormat[] Formats(JsonSerializerOptions? given) =>
         [JsonFormat.OfStorable(given), JsonFormat.Of(given)];
 
@@ -114,6 +121,16 @@ public sealed class UnionAndClosedTypeSpecs
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     private sealed record Sparse(int Count = 5, string? Note = "none");
+
+    private abstract record Counted(int Count);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    private sealed record SparseHeir(int Count = 5) : Counted(Count);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    private abstract record SparseBase(int Count);
+
+    private sealed record HeirOfSparse(int Count = 5) : SparseBase(Count);
 
     private sealed class FirstSubclass : JsonTypeClassifierFactory
     {

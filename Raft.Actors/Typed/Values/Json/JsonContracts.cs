@@ -200,7 +200,7 @@ internal static class JsonContracts
     {
         // A zero that is left out would be read as the declared default.
         if (((member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
-                ?? member.DeclaringType.GetCustomAttribute<JsonIgnoreAttribute>())
+                ?? contract.Type.GetCustomAttribute<JsonIgnoreAttribute>())
             is { Condition: JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull })
             member.ShouldSerialize = (_, _) => true;
         else if (member.ShouldSerialize is not null)
