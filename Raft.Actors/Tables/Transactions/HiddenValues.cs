@@ -11,7 +11,7 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
 {
     // By the type of each record that had a hidden value: a path of such a value.
     private readonly Dictionary<Type, string> _removed = [], _read = [];
-    private readonly SortedDictionary<Row, List<object>> _given = new(Row.Order);
+    private readonly SortedDictionary<Row, Readings> _given = new(Row.Order);
     private readonly Dictionary<object, Row> _rowsRead = new(ReferenceEqualityComparer.Instance);
     private readonly RecordOrigins _origins = new(handler);
     private List<(Type Record, string Path)>? _reading;
@@ -40,8 +40,8 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
         var found = _reading = [];
         var row = read();
         _reading = null;
-        _given.TryAdd(key, []);
-        _given[key].Add(row);
+        _given.TryAdd(key, new(handler));
+        _given[key].Rows.Add(row);
         foreach (var (record, path) in found.DistinctBy(one => one.Record))
         {
             (_read[record], _read[converted ?? record], _rowsRead[row]) = (path, path, key);
@@ -65,18 +65,29 @@ internal sealed class HiddenValues(TableSchema schema, MethodInfo? handler)
     public string? Copied(Shape target, Row? replaced, object value) =>
         In(_read, target, type => _origins.MayBeCopied(value, type) && !Updates(replaced, value, type));
 
-    /// <summary>Whether the records of a type in a value can come from the row that it replaces.</summary>
-    private bool Updates(Row? replaced, object value, Type type)
-    {
-        if (replaced is null || !_given.TryGetValue(replaced, out var given)
-            || Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) != 0)
-            return false;
-        var own = new RecordOrigins(handler);
-        given.ForEach(row => own.Add(row, type));
-        return own.MayBeCopied(value, type);
-    }
+    /// <summary>Whether all copied records of a type in a value can come from the row that it replaces.</summary>
+    private bool Updates(Row? replaced, object value, Type type) =>
+        replaced is not null && _given.TryGetValue(replaced, out var given)
+        && Row.Order.Compare(_rowsRead.GetValueOrDefault(value, replaced), replaced) == 0
+        && given.OriginsOf(type).Explains(_origins, value, type);
 
     private static string? In(Dictionary<Type, string> records, Shape target, Func<Type, bool> counts) =>
         records.Count == 0 ? null : target.Flatten().Select(part => part.Source ?? typeof(void))
             .Where(type => records.ContainsKey(type) && counts(type)).Select(type => records[type]).FirstOrDefault();
+
+    /// <summary>What the handler got for one key. Each object is searched once, because a loop may get many.</summary>
+    private sealed class Readings(MethodInfo? handler)
+    {
+        private readonly Dictionary<Type, (RecordOrigins Origins, int Count)> _noted = [];
+
+        public List<object> Rows { get; } = [];
+
+        public RecordOrigins OriginsOf(Type type)
+        {
+            var (origins, count) = _noted.TryGetValue(type, out var known) ? known : (new RecordOrigins(handler), 0);
+            Rows[count..].ForEach(row => origins.Add(row, type));
+            _noted[type] = (origins, Rows.Count);
+            return origins;
+        }
+    }
 }

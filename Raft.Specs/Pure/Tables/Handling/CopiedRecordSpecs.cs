@@ -29,6 +29,42 @@ public sealed class CopiedRecordSpecs : TableBench
         Assert.Equal(new("oat milk", 2), Read(() => products[2]));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void So_is_a_nested_record_that_is_added_to_another_row(int ownProducts)
+    {
+        var carts = RollBack<Cart<Product>, Cart<OldProduct>>(new([new("tea", 5, Vat: 7)]), items => add =>
+        {
+            var (first, second) = (items[1].Products[0], items[2].Products);
+            items.Set(2, new([.. second, add.Number == 1 ? first : new(add.Name, first.Price)]));
+        });
+        Do(() => carts.Set(2, new([.. Enumerable.Repeat(new OldProduct("milk", 2), ownProducts)])));
+
+        Assert.Contains("items.Products.Vat", NeedsUpgrade(() => Send(new Add("", 1))));
+        Send(new Add("green tea", 2));
+
+        Assert.Equal(ownProducts + 1, Read(() => carts[2].Products.Count));
+    }
+
+    [Fact]
+    public void The_updates_of_one_row_in_a_loop_do_not_get_more_expensive()
+    {
+        var bytes = new List<long>();
+        RollBack<Product, OldProduct>(new("tea", 5, Vat: 7), items => add =>
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var price = 0; price < add.Number; price++)
+                items.Set(1, items[1] with { Price = price });
+            bytes.Add((GC.GetAllocatedBytesForCurrentThread() - before) / add.Number);
+        });
+
+        Send(new Add("", 100));
+        Send(new Add("", 2000));
+
+        Assert.InRange(bytes[^1], 0, 2 * bytes[0]);
+    }
+
     [Fact]
     public void A_new_record_may_have_the_same_values()
     {
@@ -93,6 +129,8 @@ public sealed class CopiedRecordSpecs : TableBench
     }
 
     private sealed record Product(string Name, decimal Price, int Vat = 19);
+
+    private sealed record Cart<TProduct>(RaftList<TProduct> Products);
 
     private sealed record OldShift(int Start, int End);
 
