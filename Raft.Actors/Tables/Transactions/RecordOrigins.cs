@@ -33,15 +33,17 @@ internal sealed class RecordOrigins(MethodInfo? handler)
     /// <summary>Whether a row or a message may contain the copy of a noted record of a type.</summary>
     public bool MayBeCopied(object value, Type type) => _unseen.Contains(type) || CopiesIn(value, type).Any();
 
-    /// <summary>Whether each record that may be a copy by some other origins may also be one by these.</summary>
-    public bool Explains(RecordOrigins other, object value, Type type) =>
-        other._unseen.Contains(type) ? MayBeCopied(value, type) : other.CopiesIn(value, type).All(MayBeCopy);
+    /// <summary>Whether each record that may be a copy by some other origins is as likely one by these.</summary>
+    public bool Explains(RecordOrigins other, object value, Type type) => other._unseen.Contains(type)
+        ? MayBeCopied(value, type)
+        : other.CopiesIn(value, type).All(record => other.IsClone(record) ? IsClone(record) : MayBeCopy(record));
 
     private IEnumerable<object> CopiesIn(object value, Type type) =>
         RecordsIn(value).Where(type.IsInstanceOfType).Where(MayBeCopy);
 
-    private bool MayBeCopy(object record) =>
-        ObjectsOf(record).Any(_members.Contains) || OriginalsOf(record.GetType()).Contains(record);
+    private bool MayBeCopy(object record) => ObjectsOf(record).Any(_members.Contains) || IsClone(record);
+
+    private bool IsClone(object record) => OriginalsOf(record.GetType()).Contains(record);
 
     private HashSet<object> OriginalsOf(Type type) => _originals.TryGetValue(type, out var known)
         ? known

@@ -66,6 +66,16 @@ public sealed class CopiedRecordSpecs : TableBench
     }
 
     [Fact]
+    public void A_text_of_that_row_does_not_make_it_an_update()
+    {
+        var products = RollBack<Product, OldProduct>(
+            new("tea", 5, Vat: 7), items => _ => items.Set(2, items[1].Named(items[2].Name)));
+        Do(() => products.Set(2, new("milk", 2)));
+
+        NeedsUpgrade(() => Send(new Add("", 0)));
+    }
+
+    [Fact]
     public void A_new_record_may_have_the_same_values()
     {
         var products = RollBack<Product, OldProduct>(

@@ -107,9 +107,13 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     private bool Run(Copy copy, Func<object, string, object> with)
     {
-        var row = (Access.Contains(KeyOf(copy.To)) ? null : Access.Get(KeyOf(copy.From)))
+        var replaced = Access.Get(KeyOf(copy.To));
+        var row = (copy.Replaces == (replaced is not null) ? Access.Get(KeyOf(copy.From)) : null)
             ?? throw new CommandFailedException(Refused);
-        Access.Set(KeyOf(copy.To), copy.Title is null ? row : with(row, copy.Title));
+        var title = replaced is null
+            ? copy.Title
+            : (string?)_release.Row.GetProperty(_release.Plan.Title.CodeName)!.GetValue(replaced);
+        Access.Set(KeyOf(copy.To), title is null ? row : with(row, title));
         return true;
     }
 
@@ -170,7 +174,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
     public sealed record Remove(int Key) : IRaftCommand<bool>;
 
     [RaftType("copy")]
-    public sealed record Copy(int From, int To, string? Title) : IRaftCommand<bool>;
+    public sealed record Copy(int From, int To, string? Title, bool Replaces = false) : IRaftCommand<bool>;
 
     [RaftType("count")]
     public sealed record CountOf(int Key) : IRaftQuery<Counted>;

@@ -98,6 +98,7 @@ internal sealed class ProgramRun
         keys.ForEach(key => _callers.Edit(old, key));
         _cluster.Commit();
         Deploy(old);
+        keys.Chunk(2).ToList().ForEach(two => _callers.CopyOver(next, two[0], two[1]));
         keys.ForEach(_callers.Copy);
         keys.ForEach(key => _callers.Save(old, key));
         _cluster.Commit();
