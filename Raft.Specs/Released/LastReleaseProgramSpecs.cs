@@ -48,8 +48,11 @@ public sealed class LastReleaseProgramSpecs
         using var folder = new UserFolder();
         await folder.PackAll(
             ["Raft.Actors", "Raft.Actors/AspNetCore", "Raft.Actors/Persistence", "Raft.Specs/TestKit"]);
-        Folders.Copy(Path.Combine((await Release.Last.Build()).Source, "Raft.Actors", "samples"), folder.Path);
+        var samples = Path.Combine((await Release.Last.Build()).Source, "Raft.Actors", "samples");
+        Folders.Copy(samples, folder.Path);
         Array.ForEach(Directory.GetFiles(folder.Path, "packages.lock.json", SearchOption.AllDirectories), File.Delete);
+        foreach (var restored in Directory.GetDirectories(folder.Path, "obj", SearchOption.AllDirectories))
+            Directory.Delete(restored, recursive: true);
 
         // The changelog's steps: the fields of errors, a removed setting, the framework, and the schema file.
         var schemas = Path.Combine("Warehouse", "ValueSchemas.cs");
@@ -62,8 +65,13 @@ public sealed class LastReleaseProgramSpecs
             File.WriteAllText(file, File.ReadAllText(file).Replace("net10.0", "net11.0", StringComparison.Ordinal));
         string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(folder.Path, "packages")}"];
 
-        await folder.Dotnet(["build", "Wallets", .. options]);
         foreach (var specs in (string[])["Warehouse.Specs", "InMemory.Specs", "Accounts.Specs"])
+        {
+            // This brings the older versions of other packages to the machine.
+            await PackedBuild.Dotnet(samples, "restore", specs, "-p:RestoreLockedMode=false");
             Assert.Contains("Passed!", await folder.Dotnet(["test", specs, "-e", "RAFT_SCHEMA=accept", .. options]));
+        }
+
+        await folder.Dotnet(["build", "Wallets", .. options]);
     }
 }
