@@ -20,7 +20,7 @@ cp "$repository/global.json" .
 build() {
     AkkaVersion=1.5.75 AkkaSource=packages \
         dotnet build "$1" -c Release -v q --nologo -o "$folder/$2" -p:TreatWarningsAsErrors=false -p:RunAnalyzers=false -nodeReuse:false \
-        -p:CopyLocalLockFileAssemblies=true -p:RollForward=Major -p:RestoreLockedMode=false
+        -p:CopyLocalLockFileAssemblies=true -p:RollForward=LatestMajor -p:RestoreLockedMode=false
 }
 # The packages with their dependencies, with which ProductBuild compiles programs.
 build Raft.Specs/TestKit packages
