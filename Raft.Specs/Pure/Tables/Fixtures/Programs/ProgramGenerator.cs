@@ -126,9 +126,11 @@ internal sealed class ProgramGenerator(int seed)
     };
 
     /// <summary>A text or a record that an older sender's null would erase.</summary>
-    private Part Optional() =>
-        Any([new(Name(), PartKind.Text), Record(Name(), new Part(Name(), PartKind.Int))])
-            with { Default = "null", InPatch = "null", HasAlias = true };
+    private Part Optional()
+    {
+        var part = Any([new(Name(), PartKind.Text), Record(Name(), new Part(Name(), PartKind.Int))]);
+        return part with { Default = "null", InPatch = "null", HasAlias = true };
+    }
 
     /// <summary>The command can have another name and another default for it than the row.</summary>
     private Part WithPatch(Part part) => part with

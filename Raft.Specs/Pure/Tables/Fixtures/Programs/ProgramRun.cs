@@ -83,7 +83,7 @@ internal sealed class ProgramRun
             FillAndRollBack(old, next);
         if (isLast)
             Withdraw(next);
-        Complete(next);
+        Complete(old, next);
     }
 
     /// <summary>
@@ -191,7 +191,7 @@ internal sealed class ProgramRun
         return failure;
     }
 
-    private void Complete(GeneratedRelease release)
+    private void Complete(GeneratedRelease old, GeneratedRelease release)
     {
         // The flawed build gets its chance first, with all nodes.
         foreach (var flaw in new[] { release.Plan.Flaw, Flaw.None }.Distinct())
@@ -199,7 +199,12 @@ internal sealed class ProgramRun
             Deploy(release, flaw);
             if (Activate(release) is null || flaw != Flaw.None)
                 continue;
+
+            // As the message says: roll back, and correct those rows. A table that gets a new key refuses that before.
+            Deploy(old);
             _cluster.Latest.Duplicates(release.Plan).ToList().ForEach(_callers.Remove);
+            _cluster.Commit();
+            Deploy(release);
             if (Activate(release) is { } failure)
                 throw new CheckFailed($"a sound release cannot be activated: {failure}");
         }
