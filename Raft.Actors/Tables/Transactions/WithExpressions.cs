@@ -45,7 +45,7 @@ internal sealed class WithExpressions
                    where one.Code.OperandType == OperandType.InlineMethod
                    let called = method.Module.ResolveMethod(one.Operand, types, own)
                    where called.DeclaringType is { } type && !ValueComparer.IsOfDotNet(type)
-                       && type.Assembly != typeof(WithExpressions).Assembly
+                       && !IsOurs(type)
                    select called,
             ];
         }
@@ -54,4 +54,8 @@ internal sealed class WithExpressions
             return [];                          // a compiled expression, or a call into a missing assembly
         }
     }
+
+    // The mutants compile the library and the programs of its specs into one assembly.
+    private static bool IsOurs(Type type) => type.Assembly == typeof(WithExpressions).Assembly
+        && type.Namespace?.StartsWith("Raft.Actors", StringComparison.Ordinal) == true;
 }
