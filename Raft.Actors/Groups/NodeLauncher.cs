@@ -170,7 +170,7 @@ internal sealed class NodeLauncher(ExtendedActorSystem system)
     {
         settings.Backups.CheckMachine(group, machine);
         if (settings.Shard is not null)
-            (machine as RaftTableMachine)?.CheckForShard();
+            (machine as RaftTableMachine)?.BecomeShard(settings.Shard);
         if (machine is IObjectMachine typed)
         {
             typed.Start(problem => system.Log.Warning("The state machine of group {0}: {1}", group, problem));

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Raft.Actors.Driver;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
@@ -21,6 +22,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 {
     private readonly TableRelease _release;
     private readonly Lazy<TableEngine> _engine;
+    private ShardPlace? _shard;
 
     /// <summary>Creates a state machine.</summary>
     /// <param name="json">Options with your converters and naming policy, or null. Use one static instance.</param>
@@ -55,6 +57,23 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected RaftTable<TKey, TRow> Table<TKey, TRow>(string name)
         where TKey : notnull
         where TRow : notnull => new(_release.AddTable(name, typeof(TKey), typeof(TRow)));
+
+    /// <summary>Declares the sequence that hands out the keys of a table. Any release can add or remove it.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="first">
+    /// The lowest id. In a set of shards it must be above the ids of all rows that come from elsewhere.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The table has a sequence already, or is a Former.</exception>
+    protected RaftSequence Sequence<TRow>(RaftTable<long, TRow> table, long first = 1)
+        where TRow : notnull
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        ArgumentOutOfRangeException.ThrowIfLessThan(first, 1);
+        Handlers.CheckIsOpen();
+        return table.Access is { Sequence: null, IsFormer: false } access
+            ? new(access.Sequence = new(_release, access, first, () => _shard))
+            : throw new InvalidOperationException($"{table.Access.Name} has a sequence already, or is a Former");
+    }
 
     /// <summary>
     /// Says that this release lacks a stored name on purpose, and that no name which it adds is meant to replace it.
@@ -169,7 +188,11 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
         _release.AddStep(new(version, StepKind.Drop, path, _release.DescribeValue(meanwhile, typeof(T), path)));
 
     /// <inheritdoc cref="TableRelease.CheckForShard"/>
-    internal void CheckForShard() => _release.CheckForShard();
+    internal void BecomeShard(ShardPlace place)
+    {
+        _release.CheckForShard();
+        _shard = place;
+    }
 
     LevelRequest IStateMachine.RequestLevel(ReadOnlyMemory<byte> command, int logLevel) =>
         new(FeatureLevel.Tables, IsRequired: true);

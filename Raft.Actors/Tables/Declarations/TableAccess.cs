@@ -33,6 +33,9 @@ internal sealed class TableAccess(
     /// <summary>Stands between this form and the stored one until that migration has switched; or null.</summary>
     public RowConverter? Converter { get; set; }
 
+    /// <summary>Hands out its keys; or null.</summary>
+    public TableSequence? Sequence { get; set; }
+
     /// <summary>The transaction of the handler that runs on this thread.</summary>
     public TableTransaction Current => TableScope.TablesOf(release.Handlers)
         ?? throw new InvalidOperationException(
@@ -73,6 +76,8 @@ internal sealed class TableAccess(
             throw tables.Fail(new(
                 $"its migration gives the key {key} to a second row of {Name}. To combine the two, read that row "
                 + "first"));
+        if (old is null)
+            Sequence?.Adds(tables, (long)key);
         var converter = ConverterIn(tables);
         var (stored, table) = (converter?.Former ?? this, BoundIn(tables));
         var value = converter?.Back(tables, old, row) ?? row;
@@ -96,6 +101,7 @@ internal sealed class TableAccess(
             return false;
         }
 
+        Sequence?.Uses(tables, (long)key);
         var table = BoundIn(tables);
         if (!table.Row.KnowsAll)
             Project(tables, table.Complete(TableRow.Of(old)), table.Row, (record, path) =>
@@ -236,7 +242,7 @@ internal sealed class TableAccess(
     private object Watch(TableTransaction tables, Row row) =>
         tables.Hidden.Give(row, ConverterIn(tables) is null ? null : rowType, () => RowIn(tables, row));
 
-    private TableTransaction ToChange()
+    public TableTransaction ToChange()
     {
         var tables = Current;
         if (tables.Copying is null)

@@ -30,6 +30,9 @@ internal sealed class OpenTables : RaftTableMachine
         where TKey : notnull
         where TRow : notnull => Table<TKey, TRow>(name);
 
+    public RaftSequence Numbers<TRow>(RaftTable<long, TRow> table, long first = 1)
+        where TRow : notnull => Sequence(table, first);
+
     public void On<TCommand, TReply>(Func<TCommand, TReply> handler)
         where TCommand : IRaftCommand<TReply> => Command(handler);
 

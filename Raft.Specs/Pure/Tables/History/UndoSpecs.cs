@@ -22,6 +22,24 @@ public sealed class UndoSpecs : HistoryBench
     }
 
     [Fact]
+    public void A_later_id_is_no_obstacle_and_an_id_that_is_taken_back_is_not_handed_out_again()
+    {
+        (RaftTable<long, int> items, RaftSequence ids) = (null!, null!);
+        Deploy(release => ids = release.Numbers(items = release.Has<long, int>()));
+        BackUp(0);
+        Array.ForEach([Wrong, 9, Wrong], seconds => DoAt(seconds, () => items.Set(ids.Next(), 7)));
+
+        foreach (var line in Undo().SelectMany(one => one.Lines))
+        {
+            History = line.History;
+            Commit(new CorrectionOrder("ana", 1, new(CorrectionMode.Apply, "undo", [line])).Write());
+        }
+
+        Do(() => items.Set(ids.Next(), 7));
+        Assert.Equal([2, 4], Read(() => items.Seek().Select(item => item.Key).ToArray()));
+    }
+
+    [Fact]
     public void A_command_that_has_to_stay_keeps_the_earlier_ones_on_its_rows()
     {
         var items = Start<int>();

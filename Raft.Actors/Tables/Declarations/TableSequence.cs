@@ -1,0 +1,75 @@
+using System.Text;
+using Raft.Actors.Driver;
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// The work of a <see cref="RaftSequence"/>. It stores the highest id that was used, outside the user's tables, so an
+/// undo neither lowers that nor conflicts on it. Corrections and releases without the sequence can add rows above it,
+/// which is why each new id also looks at the end of the table.
+/// </summary>
+/// <param name="release">The release that declares it.</param>
+/// <param name="table">Its table.</param>
+/// <param name="first">The lowest id.</param>
+/// <param name="place">Returns the place of the group in its set, or null.</param>
+internal sealed class TableSequence(TableRelease release, TableAccess table, long first, Func<ShardPlace?> place)
+{
+    public long Next()
+    {
+        var tables = table.ToChange();
+        var used = Math.Max(first - 1, LastUsed(tables));
+        if (KeyAbove(tables, used) is { } highest)
+            used = highest;
+        var (index, count) = place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
+        if (used > long.MaxValue - count)
+            throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
+        var next = used + 1 + ((index + count - (used % count)) % count);
+        Store(tables, next);
+        return next;
+    }
+
+    /// <summary>A handler adds a row. A shard cannot know the keys of the others, so it keeps to its own ids.</summary>
+    public void Adds(TableTransaction tables, long key)
+    {
+        if (place() is { } shard && tables.Copying is null && key >= first && (key - 1) % shard.Count != shard.Index)
+            throw tables.Fail(new(
+                $"another shard's sequence can hand out {key}, so it cannot be a key of {table.Name} here. To import "
+                + "rows with their ids, declare the sequence with a first id above them"));
+        Uses(tables, key);
+    }
+
+    /// <summary>A key must never become a new id, even when its row is gone.</summary>
+    public void Uses(TableTransaction tables, long key)
+    {
+        var used = Math.Max(key, LastUsed(tables));
+        if (used > Stored(tables, table.Name))
+            Store(tables, used);
+    }
+
+    private static Row KeyOf(string name) => MetaRows.Key(MetaKind.Sequence, 0, Encoding.UTF8.GetBytes(name));
+
+    private static long Stored(TableTransaction tables, string name) =>
+        new CompactReader(tables.Rows.Find(KeyOf(name))?.Value ?? default).Number();
+
+    /// <summary>A table that a migration fills continues the sequences of its sources, whatever their names.</summary>
+    private long LastUsed(TableTransaction tables) => release.Migrations.All
+        .Where(migration => migration.Targets.Contains(table)).Select(migration => migration.Source.Name)
+        .Append(table.Name).Max(name => Stored(tables, name));
+
+    /// <summary>The highest key of the table if it is above an id, or null.</summary>
+    private long? KeyAbove(TableTransaction tables, long id)
+    {
+        var bound = table.BoundIn(tables);
+        var low = new CompactWriter().Raw(bound.Stored.Prefix).Byte(KeyBytes.NotNull).Integer(id).Written.Span;
+        var last = tables.Rows.Between(
+            TableHead.Data, [.. low, 0], KeyBytes.After(bound.Stored.Prefix), isDescending: true, tables.Rows.Changes);
+        return tables.Charge(last.FirstOrDefault()) is { } row ? (long)table.KeyIn(tables, row) : null;
+    }
+
+    private void Store(TableTransaction tables, long used)
+    {
+        tables.Rows.Put(KeyOf(table.Name).With(new CompactWriter(10).Number(used).Written));
+        tables.CheckSize();
+    }
+}

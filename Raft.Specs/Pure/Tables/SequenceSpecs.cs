@@ -1,0 +1,143 @@
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Tables.Corrections;
+
+namespace Raft.Specs.Pure.Tables;
+
+/// <summary>The ids that a table's sequence hands out.</summary>
+public sealed class SequenceSpecs : CorrectionBench
+{
+    private RaftTable<long, int> _items = null!;
+    private RaftSequence _ids = null!;
+
+    [Fact]
+    public void Ids_ascend_within_and_across_commands_and_a_failed_command_gives_them_back()
+    {
+        Start();
+        Assert.Equal([1, 2, 3], Take(3));
+
+        Fails(() => Do(() => throw new CommandFailedException($"not {_ids.Next()}")));
+        Start();
+
+        Assert.Equal([4], Take(1));
+    }
+
+    [Fact]
+    public void A_command_continues_after_the_uncommitted_ones_unless_they_are_lost()
+    {
+        Start();
+        List<long> seen = [];
+        Append(() => seen.Add(_ids.Next()));
+        Append(() => seen.Add(_ids.Next()));
+
+        LoseUncommitted();
+
+        Assert.Equal([1, 2, 1], [.. seen, .. Take(1)]);
+    }
+
+    [Fact]
+    public void An_imported_id_is_skipped_also_in_the_same_command_and_after_its_row_is_gone()
+    {
+        Start();
+        Do(() =>
+        {
+            _items.Set(-5, 0);
+            _items.Set(40, 0);
+            _items.Set(_ids.Next(), 0);
+            _items.Set(300, 0);
+        });
+        Assert.Equal([-5, 40, 41, 300], Read(() => _items.Seek().Select(item => item.Key).ToArray()));
+
+        Assert.Equal([CorrectionOutcome.Applied], Correct(Line(Row(300, "0", null))));
+
+        Assert.Equal([301], Take(1));
+    }
+
+    [Fact]
+    public void The_rows_of_a_correction_and_of_a_release_without_the_sequence_are_skipped()
+    {
+        Start();
+        Assert.Equal([1], Take(1));
+        Assert.Equal([CorrectionOutcome.Applied], Correct(Line(Row(2, null, "0"))));
+        Assert.Equal([3], Take(1));
+        SetWithoutSequence(128);
+        Assert.Equal([129], Take(1));
+
+        SetWithoutSequence(500);
+        Do(() => _items.Remove(500));
+
+        Assert.Equal([501], Take(1));
+    }
+
+    [Theory]
+    [InlineData("items")]
+    [InlineData("renamed")]
+    public void A_migration_keeps_the_sequence_of_its_source_and_can_take_ids(string name)
+    {
+        Start();
+        Do(() => _items.Set(_ids.Next(), 7));
+        Take(9);
+
+        Deploy(release =>
+        {
+            _ids = release.Numbers(_items = release.Has<long, int>(name));
+            release.Copies(release.Had<long, int>(), [_items], (_, row) => _items.Set(_ids.Next(), row));
+        });
+        Activate();
+
+        Assert.Equal(7, Read(() => _items[11]));
+        Assert.Equal([12], Take(1));
+    }
+
+    [Fact]
+    public void A_shard_has_its_own_ids_and_takes_imported_ones_only_below_the_first()
+    {
+        Start(first: 100);
+        Machine.BecomeShard(new("set", Index: 1, Count: 4));
+
+        Do(() => _items.Set(99, 0));
+        Assert.Contains("first id above them", Fails(() => Do(() => _items.Set(100, 0))));
+
+        Assert.Equal([102, 106, 110], Take(3));
+        Do(() => _items.Set(106, 0));
+    }
+
+    [Fact]
+    public void The_highest_id_does_not_wrap_around()
+    {
+        Start();
+        Do(() => _items.Set(long.MaxValue, 0));
+
+        Assert.Contains("has no id above", Fails(() => Take(1)));
+    }
+
+    [Fact]
+    public void A_query_gets_no_id_and_a_table_no_second_sequence()
+    {
+        Start();
+
+        Assert.Throws<InvalidOperationException>(() => Read(_ids.Next));
+        Assert.Throws<InvalidOperationException>(() => new OpenTables(release =>
+        {
+            var items = release.Has<long, int>();
+            release.Numbers(items);
+            release.Numbers(items);
+        }));
+    }
+
+    private void Start(long first = 1) =>
+        Deploy(release => _ids = release.Numbers(_items = release.Has<long, int>(), first));
+
+    private void SetWithoutSequence(long key)
+    {
+        Deploy(release => _items = release.Has<long, int>());
+        Do(() => _items.Set(key, 0));
+        Start();
+    }
+
+    private long[] Take(int count)
+    {
+        long[] ids = [];
+        Do(() => ids = [.. Enumerable.Range(0, count).Select(_ => _ids.Next())]);
+        return ids;
+    }
+}
