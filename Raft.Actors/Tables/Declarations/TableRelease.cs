@@ -28,6 +28,9 @@ internal sealed class TableRelease(Handlers handlers)
 
     public DeclaredMigrations Migrations { get; } = new();
 
+    /// <summary>Returns the code of a command that no catalog has, or null. The TestKit seeds with it.</summary>
+    public Func<string, Action?>? Undeclared { get; set; }
+
     /// <summary>The tables that this release reads and writes when its steps up to a version are complete.</summary>
     public IEnumerable<TableAccess> StoredAt(int completeVersion) => Migrations.StoredAt(completeVersion, _tables);
 

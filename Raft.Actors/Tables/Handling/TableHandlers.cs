@@ -122,6 +122,13 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     private ReadOnlyMemory<byte> RunOnce(TableScope scope, StoredMessage message, EntryCause cause, RowChanges before)
     {
         var tables = scope.Tables;
+        if (release.Undeclared?.Invoke(message.Name) is { } code)
+        {
+            code();
+            tables.ThrowIfFailed();
+            return default;
+        }
+
         var handler = Handlers.OfCommand(message.Name)
             ?? throw tables.Fail(StoredJson.Unknown($"the command '{message.Name}'"));
         var own = handler.ShapesIn(release.Format);

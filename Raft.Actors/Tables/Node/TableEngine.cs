@@ -362,7 +362,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>
     /// Reads on any thread. The catalog and the jobs come from the view, which may be older than the node.
     /// </summary>
-    private T Read<T>(Func<TableTransaction, T> read) => Disk.Rows.Read(view =>
+    public T Read<T>(Func<TableTransaction, T> read) => Disk.Rows.Read(view =>
     {
         var (rows, state) = (new RowTransaction(view), _applied);
         if (state.Position != view.Head.Position)

@@ -106,12 +106,22 @@ public sealed class RaftTestCluster : IDisposable
     /// <param name="limit">The most virtual time; one minute by default.</param>
     /// <param name="what">The condition as text. The compiler passes it.</param>
     /// <exception cref="TimeoutException">
-    /// The condition does not hold in time. The message has the end of the log.
+    /// The condition does not hold in time. The message has the end of the log. If a node could not create its state
+    /// machine, this and all other waits throw that exception instead.
     /// </exception>
     public void AdvanceUntil(
         Func<bool> condition, TimeSpan? limit = null,
-        [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = "") =>
-        Run(() => World.RunUntil(condition, limit ?? DefaultLimit, what));
+        [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(condition))] string what = "")
+    {
+        try
+        {
+            Run(() => World.RunUntil(condition, limit ?? DefaultLimit, what));
+        }
+        catch (TimeoutException) when (_nodes.Find(node => node.Mistake is not null) is { } broken)
+        {
+            broken.Mistake!.Throw();
+        }
+    }
 
     /// <summary>Advances the time until a task has completed. Returns its result, or throws its exception.</summary>
     /// <param name="task">A call of a client, an <c>Ask</c>, or the task of <see cref="Start{T}"/>.</param>

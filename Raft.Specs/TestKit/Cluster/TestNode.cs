@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
@@ -63,6 +64,9 @@ public sealed class TestNode
     /// <summary>How long work on another thread seems to take.</summary>
     internal TimeSpan BackgroundDelay { get; set; }
 
+    /// <summary>Why the running process could not create a state machine, or null.</summary>
+    internal ExceptionDispatchInfo? Mistake { get; private set; }
+
     /// <summary>Starts a group. <c>RaftGroups.Get(node.System).Start</c> does the same.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="machine">Creates the state machine.</param>
@@ -97,12 +101,13 @@ public sealed class TestNode
         var world = _cluster.World;
         if (!_groups.Contains(setup.Group))
             _groups.Add(setup.Group);
-        var others = _groups.IndexOf(setup.Group);
+        var (others, create) = (_groups.IndexOf(setup.Group), setup.Machine);
         // A seed repeats its page tokens too.
         var tokenKey = TokenKey.Of(SHA256.HashData(Encoding.UTF8.GetBytes($"{world.Seed} {setup.Group}")));
         return setup with
         {
             Settings = setup.Settings with { Consensus = setup.Settings.Consensus with { NewTokenKey = tokenKey } },
+            Machine = () => Create(create),
             Peers = new TestPeers(world.Network, Name, setup.Group),
             Background = (work, to) => Deliver(work(), to),
             ShortTimers = Time,
@@ -110,6 +115,21 @@ public sealed class TestNode
             Images = ImagesOf(setup.Group),
             Random = new Random(unchecked((world.Seed * 961) + (Name[^1] * 31) + _lives + (others * 7919))),
         };
+    }
+
+    private IStateMachine Create(Func<IStateMachine> create)
+    {
+        try
+        {
+            var machine = create();
+            _ = (machine as RaftTableMachine)?.Engine;      // it checks the declarations as a whole
+            return machine;
+        }
+        catch (Exception mistake)
+        {
+            Mistake = ExceptionDispatchInfo.Capture(mistake);
+            throw;
+        }
     }
 
     internal void Boot(Action<TestNode>? start)
@@ -133,7 +153,7 @@ public sealed class TestNode
     {
         if (_system is not { } system)
             return;
-        _system = null;
+        (_system, Mistake) = (null, null);
         _cluster.World.Abort(system);
     }
 }
