@@ -18,12 +18,18 @@ internal static class TablesApi
 
     public static async Task Rows(GroupSite site, HttpContext context)
     {
-        if (await Begin(site, context, "key", "after") is not var (asked, tables))
+        if (await Begin(site, context, "key", "after", "index", "value") is not var (asked, tables))
             return;
         var (name, target) = ((string)context.Request.RouteValues["name"]!, RequestReader.Target(context));
+        var rows = new RowsRequest(name, target["key"], target["after"], asked.Count)
+        {
+            Search = (target["index"], target["value"]) is ({ } index, { } value) ? (index, value) : null,
+        };
         await Answer(context, () => asked.From > 0
             ? Problems.BadRequest(context, "Rows have no numbers. Pass the value next of a page as after.")
-            : tables.Browse(new(name, target["key"], target["after"], asked.Count)) is { } page
+            : (target["index"] ?? target["value"]) is not null && rows is { Search: null } or { Key: not null }
+                ? Problems.BadRequest(context, "A search needs both index and value, and no key.")
+            : tables.Browse(rows) is { } page
                 ? context.Response.WriteAsJsonAsync(page, MachineJson.Bodies.RowsPage)
                 : Problems.NotFound(context, $"The group {site.Group.Name} has no table '{name}'."));
     }
@@ -71,7 +77,8 @@ internal static class TablesApi
         {
             await Problems.BadRequest(context, wrong.Message);
         }
-        catch (Exception broken) when (broken is IOException or InvalidDataException && !context.Response.HasStarted)
+        catch (Exception broken) when (
+            broken is IOException or InvalidDataException or CommandFailedException && !context.Response.HasStarted)
         {
             await Problems.NoAnswer(context, broken.Message);
         }

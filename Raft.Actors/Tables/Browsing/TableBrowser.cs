@@ -35,47 +35,56 @@ internal static class TableBrowser
             return null;
         var table = tables.Binding[asked.Table];
         var columns = ColumnsOf(tables.Catalog.Root.Find(asked.Table)!).Select(column => column.Name).ToList();
-        var rows = asked.Key is null
-            ? tables.Rows.WithPrefix(TableHead.Data, table.Stored.Prefix, CursorOf(table, asked.After))
-            : tables.Rows.Find(KeyOf(table, asked.Key)) is { } found ? [found] : [];
         var (shown, bytes, last) = (new List<ShownRow>(), 0, default(Row));
-        foreach (var row in rows)
+        foreach (var position in Positions(tables, table, asked))
         {
             if (shown.Count == asked.Count || bytes >= MaxPageBytes)
                 return new(columns, shown, Base64Url.EncodeToString(last!.Name.Span));
+            var row = asked.Search is null ? position : IndexEntries.RowOf(position, table, tables);
             shown.Add(Show(table, TableRow.Of(row), columns));
-            (bytes, last) = (bytes + shown[^1].Json.Length, row);
+            (bytes, last) = (bytes + shown[^1].Json.Length, position);
         }
 
         return new(columns, shown, null);
     }
 
-    private static byte[] CursorOf(BoundTable table, string? token) => token is null ? []
-        : Base64Url.IsValid(token) && Base64Url.DecodeFromChars(token) is var name
-            && name.AsSpan().StartsWith(table.Stored.Prefix) ? name
-        : throw new FormatException($"The parameter after must have the value next of a page of {table.Stored.Name}.");
+    /// <summary>The rows of the table, or for a search the entries of its index.</summary>
+    private static IEnumerable<Row> Positions(TableTransaction tables, BoundTable table, RowsRequest asked)
+    {
+        if (asked.Key is not null)
+            return tables.Rows.Find(KeyOf(table, asked.Key)) is { } found ? [found] : [];
+        var (stored, prefix) = asked.Search is var (index, values)
+            ? (TableHead.Entries, Search(tables, table, index, values))
+            : (TableHead.Data, table.Stored.Prefix);
+        return tables.Rows.WithPrefix(stored, prefix, CursorOf(prefix, asked.After));
+    }
 
-    /// <summary>Reads a key in the form in which a page shows it.</summary>
+    private static byte[] Search(TableTransaction tables, BoundTable table, string name, string text)
+    {
+        var (index, columns) = Array.Find(table.Indexes, one => one.Index.Name == name);
+        if (index is null)
+            throw new FormatException($"The table {table.Stored.Name} has no index '{name}'.");
+        if (tables.BuildOf(index) is not null)
+            throw TableFailure.NotNow($"The index {name} is not complete, so it cannot be searched.");
+        return PrefixOf(index, columns, TypedValues.First(text, columns) ?? throw new FormatException(
+            $"This is no value of {name}, whose values are {string.Join(", ", columns.Select(TypeOf))}."));
+    }
+
+    /// <summary>The beginning of all entries whose first values are these.</summary>
+    private static byte[] PrefixOf(TableIndex index, Shape[] columns, JsonElement[] values) => values.Zip(columns)
+        .Aggregate(new CompactWriter().Number(index.Id), (to, one) => to.Key(one.First, one.Second)).Written.ToArray();
+
+    private static byte[] CursorOf(byte[] prefix, string? token) => token is null ? []
+        : Base64Url.IsValid(token) && Base64Url.DecodeFromChars(token) is var name && name.AsSpan().StartsWith(prefix)
+            ? name
+        : throw new FormatException("The parameter after must have the value next of a page of the same list.");
+
     private static Row KeyOf(BoundTable table, string text)
     {
         var shape = table.Key.Stored;
-        var isText = shape.Type is nameof(String) or nameof(Char) or nameof(RaftBytes);
-        return (isText ? null : Try(() => text)) ?? Try(() => $"\"{JsonEncodedText.Encode(text)}\"")
+        var key = TypedValues.One(text, shape)
             ?? throw new FormatException($"This is no key of {table.Stored.Name}, whose keys are {TypeOf(shape)}.");
-
-        Row? Try(Func<string> json)
-        {
-            try
-            {
-                var name = new CompactWriter().Raw(table.Stored.Prefix).Key(JsonElement.Parse(json()), shape);
-                return Row.Key(TableHead.Data, name.Written);
-            }
-            catch (Exception wrong) when (wrong is JsonException or FormatException or InvalidOperationException
-                or KeyNotFoundException or ArgumentException)
-            {
-                return null;
-            }
-        }
+        return Row.Key(TableHead.Data, new CompactWriter().Raw(table.Stored.Prefix).Key(key, shape).Written);
     }
 
     private static ShownRow Show(BoundTable table, TableRow row, List<string> columns)

@@ -1,9 +1,13 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>Asks for the row with a key, or else for at most so many after a page's token.</summary>
-internal sealed record RowsRequest(string Table, string? Key, string? After, int Count);
+internal sealed record RowsRequest(string Table, string? Key, string? After, int Count)
+{
+    /// <summary>The name of an index, and the typed values with which its entries must begin; or null.</summary>
+    public (string Index, string Values)? Search { get; init; }
+}
 
-/// <summary>Rows in the order of their keys, and the token for the next page if there is one.</summary>
+/// <summary>Rows in the order of their keys or an index, and the token for the next page if there is one.</summary>
 internal sealed record RowsPage(IReadOnlyList<string> Columns, IReadOnlyList<ShownRow> Items, string? Next);
 
 /// <summary>A row for operators: its key, the beginning of each column's value, and its whole JSON.</summary>

@@ -41,6 +41,52 @@ public sealed class TableBrowserSpecs : TableBench
         Check(("a", new DateOnly(2027, 1, 2), true));
     }
 
+    [Fact]
+    public void A_tuple_key_can_be_typed_as_an_array()
+    {
+        RaftTable<(int, (string, long)), int> links = null!;
+        Deploy(release => links = release.Has<(int, (string, long)), int>());
+        Do(() => links.Set((2, ("tea", 3)), 7));
+
+        Assert.Equal("7", Assert.Single(Engine.Browse(new("items", """[2, ["tea", 3]]""", null, 9))!.Items).Json);
+        Assert.All(
+            ["[2]", "[2, 3]", """[2, ["tea", 3], 4]"""],
+            key => Assert.Throws<FormatException>(() => Engine.Browse(new("items", key, null, 9))));
+    }
+
+    [Theory]
+    [InlineData("items:Name", "n1", "1 4 7 10")]
+    [InlineData("items:Name", "n", "")]
+    [InlineData("items:Name,Rank", "n1", "4 10 1 7")]
+    [InlineData("items:Name,Rank", """["n1"]""", "4 10 1 7")]
+    [InlineData("items:Name,Rank", """["n1", 1]""", "1 7")]
+    public void A_search_pages_through_the_rows_with_the_first_values_of_an_index(
+        string index, string values, string keys)
+    {
+        Load(Deploy<Ranked>(), 12, key => new($"n{key % 3}", key % 2));
+
+        List<RowsPage> pages = [];
+        while (pages is not [.., { Next: null }])
+            pages.Add(Search(index, values, pages.LastOrDefault()?.Next));
+
+        Assert.Equal(keys, string.Join(' ', pages.SelectMany(page => page.Items).Select(row => row.Key)));
+    }
+
+    [Fact]
+    public void A_search_is_refused_if_its_index_is_incomplete_or_does_not_fit()
+    {
+        Load(Deploy<Ranked>(), 12, key => new("ana", key));
+
+        Assert.Throws<FormatException>(() => Search("items:Rank", "1"));
+        Assert.Throws<FormatException>(() => Search("items:Rank,Name", "ana"));
+        Assert.Throws<FormatException>(() => Search("items:Name", "bob", Search("items:Name", "ana").Next));
+        Request(TableRequestKind.RebuildIndex, "items:Name");
+        Assert.Contains("not complete", Waits(() => Search("items:Name", "ana")));
+    }
+
+    private RowsPage Search(string index, string values, string? after = null) =>
+        Engine.Browse(new("items", null, after, 3) { Search = (index, values) })!;
+
     private static void Check<TKey>(params TKey[] keys)
         where TKey : notnull
     {
@@ -63,4 +109,8 @@ public sealed class TableBrowserSpecs : TableBench
         IEnumerable<string> Find(string? key, string? after) =>
             bench.Engine.Browse(new("items", key, after, 9))!.Items.Select(row => row.Key);
     }
+
+    [RaftIndex(nameof(Name), nameof(Rank))]
+    [RaftIndex(nameof(Rank), nameof(Name))]
+    private sealed record Ranked([RaftIndex] string Name, int Rank);
 }

@@ -45,6 +45,14 @@ public sealed class TablesPageSpecs
         await Expect(card.Locator("tbody tr")).ToHaveCountAsync(50);
         await Click("Next");
         await Expect(card.Locator("tbody tr")).ToHaveCountAsync(10);
+        await card.GetByLabel("Search by").SelectOptionAsync("orders:Customer");
+        await Find("bob", "Value");
+        await Expect(card).ToContainTextAsync("no row with that value");
+        await Find("ana", "Value");
+        await Expect(card.Locator("tbody tr")).ToHaveCountAsync(50);
+        await Click("Next");
+        await Expect(card.Locator("tbody tr")).ToHaveCountAsync(10);
+        await card.GetByLabel("Search by").SelectOptionAsync("");
         await Find("none");
         await Expect(card).ToContainTextAsync("no row with that key");
         await Find(Markup);
@@ -58,9 +66,9 @@ public sealed class TablesPageSpecs
 
         Task Click(string name) => card.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
 
-        async Task Find(string key)
+        async Task Find(string text, string field = "Key")
         {
-            await card.GetByPlaceholder("Key").FillAsync(key);
+            await card.GetByPlaceholder(field).FillAsync(text);
             await Click("Show");
         }
 
