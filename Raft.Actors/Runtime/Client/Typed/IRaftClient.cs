@@ -7,6 +7,7 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// The client of a <see cref="RaftMachine{TState}"/>. Get it from dependency injection, or from
 /// <see cref="RaftClient.For"/>. It finds the leader, retries for 30 s by default, and is thread-safe.
+/// <see cref="RaftTimeouts.WithTimeout"/> gives a call another limit.
 /// </summary>
 /// <typeparam name="TMachine">The state machine.</typeparam>
 public interface IRaftClient<out TMachine>

@@ -33,11 +33,17 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     /// <summary>The default time limit of a request.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly TimeSpan _timeout = timeout ?? DefaultTimeout;
-    private volatile Connection? _connection;
+    private const string StillStarting = "this process's node is still starting";
+
+    private readonly SharedConnection _shared = new();
+    private TimeSpan _timeout = timeout ?? DefaultTimeout;
 
     /// <summary>Asks for the versions of the machine, and activates them.</summary>
-    public VersionCalls VersionCalls => field ??= new VersionCalls(Groups, _timeout);
+    public VersionCalls VersionCalls
+    {
+        get => field ??= new VersionCalls(Groups, _timeout);
+        private set;
+    }
 
     /// <summary>The time limit of a request.</summary>
     public TimeSpan Timeout => _timeout;
@@ -48,6 +54,14 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     public static InvalidOperationException NoFeed() =>
         new("Only the client of a node in this process has a change feed. Run a node here, for example a learner. In a "
             + "set, each shard has its own feed");
+
+    /// <summary>A client of the same class with another time limit.</summary>
+    public MachineClient With(TimeSpan limit)
+    {
+        var other = (MachineClient)MemberwiseClone();
+        (other._timeout, other.VersionCalls) = (limit, null!);
+        return other;
+    }
 
     public async Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
         await TrySend(command, _timeout, cancel).ConfigureAwait(false) switch
@@ -63,7 +77,7 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
 
     public Task<TypedAnswer<TReply>> TrySend<TReply>(
         IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel) =>
-        _connection is var (route, calls) && command is not null && LacksName(command) is null
+        _shared.Value is var (route, calls) && command is not null && LacksName(command) is null
             ? calls.Execute<TReply>(route.For, command, command.GetType(), limit, cancel)
             : CheckAndSend(command!, limit, cancel);
 
@@ -97,16 +111,20 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         RaftClient? shard, IRaftQuery<TReply> query, ClientRead options, TimeSpan limit, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(query);
+        if (await AwaitStart(limit, cancel).ConfigureAwait(false) is not { } left)
+            return new(new ReadAnswer.Unavailable(StillStarting), default);
         var (route, calls) = await Connect(cancel).ConfigureAwait(false);
         var client = shard ?? route.For(query);
         return LacksName(query) is { } problem
             ? new(new ReadAnswer.Unavailable(problem) { FailureDetails = FailureDetails.Bug }, default)
-            : await calls.Read<TReply>(client, query, query.GetType(), options, limit, cancel).ConfigureAwait(false);
+            : await calls.Read<TReply>(client, query, query.GetType(), options, left, cancel).ConfigureAwait(false);
     }
 
     /// <summary>The client of the group, or those of all shards.</summary>
     public async Task<IEnumerable<RaftClient>> Groups(CancellationToken cancel) =>
         (await Connect(cancel).ConfigureAwait(false)).Route.All();
+
+    public Task<ClientRoute> Route(CancellationToken cancel) => connect().WaitAsync(cancel);
 
     public Props ProxyProps() => GroupActor.Props(new MachineRequests(this), _timeout);
 
@@ -150,10 +168,30 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
         IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(command);
+        if (await AwaitStart(limit, cancel).ConfigureAwait(false) is not { } left)
+            return new(new CommandAnswer.NotCommitted(StillStarting), default);
         await Connect(cancel).ConfigureAwait(false);
         return LacksName(command) is { } problem
             ? new(new CommandAnswer.Refused(problem), default)
-            : await TrySend(command, limit, cancel).ConfigureAwait(false);
+            : await TrySend(command, left, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Waits until the node of this process has created its state machine, whose JSON options a request needs. Returns
+    /// what is left of a time limit, or null if nothing is.
+    /// </summary>
+    private async ValueTask<TimeSpan?> AwaitStart(TimeSpan limit, CancellationToken cancel)
+    {
+        if (_shared.Value is not null || limit.TotalDays is <= 0 or > 1)
+            return limit;
+        var client = (await Route(cancel).ConfigureAwait(false)).Any();
+        if (client.Link?.Machine is not Task { IsCompleted: false } created)
+            return limit;
+        var begun = client.Time.GetTimestamp();
+        await created.WaitAsync(limit, client.Time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+        await client.Time.Resume();
+        return created.IsCompleted ? TypedCalls.Left(client, limit, begun) : null;
     }
 
     /// <summary>Waits until the node has all acknowledged commands. Returns false if its feed ends first.</summary>
@@ -176,17 +214,23 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
 
     private async ValueTask<Connection> Connect(CancellationToken cancel)
     {
-        if (_connection is { } known)
+        if (_shared.Value is { } known)
             return known;
-        var route = await connect().WaitAsync(cancel).ConfigureAwait(false);
+        var route = await Route(cancel).ConfigureAwait(false);
         var own = await TypedCalls.JsonOf(route.Any(), cancel).ConfigureAwait(false);
         var hasTables =
             route.Any().Link?.Declared is not null || Machine.IsAssignableTo(typeof(IDurableStateMachine));
         var calls = new TypedCalls(TypedBytes.ForStorable(json ?? own, hasTables)) { HasTables = hasTables };
-        return _connection = new Connection(route, calls);
+        return _shared.Value = new Connection(route, calls);
     }
 
     private sealed record Connection(ClientRoute Route, TypedCalls Calls);
+
+    /// <summary>A client and those of its <see cref="With"/> connect only once.</summary>
+    private sealed class SharedConnection
+    {
+        public Connection? Value { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    }
 }
 
 /// <summary>A client with the type by which dependency injection finds it.</summary>

@@ -89,7 +89,7 @@ internal sealed class TypedCalls(TypedBytes bytes)
         }
     }
 
-    private static TimeSpan Left(RaftClient client, TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
+    public static TimeSpan Left(RaftClient client, TimeSpan timeout, long begun) => timeout <= TimeSpan.Zero
         ? timeout
         : TimeSpan.FromTicks(Math.Max(1, (timeout - client.Time.GetElapsedTime(begun)).Ticks));
 

@@ -56,6 +56,9 @@ internal sealed class Transport : IExtension
         call.PayloadBytes() is var bytes && bytes > FrameBytes / 2 && bytes > FrameBytes - EnvelopeBytes(caller, node)
             ? new($"the request has {bytes} bytes, and does not fit into "
                 + $"akka.remote.dot-netty.tcp.maximum-frame-size, which is {FrameBytes}")
+            {
+                Code = RefusalCode.TooLarge,
+            }
             : null;
 
     private sealed class Provider : ExtensionIdProvider<Transport>

@@ -9,9 +9,10 @@ namespace TableRecipes;
 
 public sealed record Customer([RaftIndex] string Name, decimal Credit);
 
-[RaftType("load")] public sealed record Load(long After, RaftList<RaftItem<long, Customer>> Rows) : IRaftCommand<long>;
+[RaftType("load")] public sealed record Load(RaftList<RaftItem<long, Customer>> Rows) : IRaftCommand;
 [RaftType("loaded")] public sealed record LastLoaded : IRaftQuery<long>;
 
+[RaftType("rename")] public sealed record Rename(long Id, string Name) : IRaftCommand;
 [RaftType("forget")] public sealed record Forget(long Id) : IRaftCommand;
 [RaftType("list")] public sealed record ListCustomers(string? Next) : IRaftQuery<RaftPage<RaftItem<long, Customer>>>;
 
@@ -25,16 +26,15 @@ public sealed class Customers : RaftTableMachine
         Query((LastLoaded _) => Cursor());
         Command((Load load) =>
         {
-            if (load.After != Cursor())
-                return Cursor();
-            foreach (var (id, customer) in load.Rows)
+            var last = Cursor();
+            foreach (var (id, customer) in load.Rows.Where(row => row.Key > last))
                 customers.Set(id, customer);
-            cursors.Set("customers", load.Rows[^1].Key);
-            return Cursor();
+            cursors.Set("customers", Math.Max(last, load.Rows[^1].Key));
         });
 
-        long Cursor() => cursors.TryGetValue("customers", out var last) ? last : long.MinValue;
+        long Cursor() => cursors.TryGetValue("customers", out var id) ? id : long.MinValue;
 
+        Command((Rename rename) => customers.Set(rename.Id, customers[rename.Id] with { Name = rename.Name }));
         Command((Forget forget) => { customers.Remove(forget.Id); });
         Query((ListCustomers list) => customers.Seek().Page(500, list.Next));
     }
@@ -45,19 +45,16 @@ public static class Postgres
     public static async Task LoadCustomers(NpgsqlDataSource source, IRaftClient<Customers> target)
     {
         var after = await target.Read(new LastLoaded());
-        while (await BatchAfter(after) is { Count: > 0 } batch)
-            after = await target.Send(new Load(after, [.. batch]));
+        await target.Import(Rows(), batch => new Load(batch));
 
-        async Task<List<RaftItem<long, Customer>>> BatchAfter(long id)
+        async IAsyncEnumerable<RaftItem<long, Customer>> Rows()
         {
             await using var select = source.CreateCommand(
-                "SELECT id, name, credit FROM customers WHERE id > $1 ORDER BY id LIMIT 500");
-            select.Parameters.AddWithValue(id);
+                "SELECT id, name, credit FROM customers WHERE id > $1 ORDER BY id");
+            select.Parameters.AddWithValue(after);
             await using var rows = await select.ExecuteReaderAsync();
-            List<RaftItem<long, Customer>> found = [];
             while (await rows.ReadAsync())
-                found.Add(new(rows.GetInt64(0), new(rows.GetString(1), rows.GetDecimal(2))));
-            return found;
+                yield return new(rows.GetInt64(0), new(rows.GetString(1), rows.GetDecimal(2)));
         }
     }
 

@@ -38,10 +38,11 @@ public sealed class TableRecipeSpecs
         await Assert.ThrowsAsync<InvalidCastException>(() => Postgres.LoadCustomers(source, Of<Customers>(shop)));
         await shop.Stop();
         var customers = Of<Customers>(await shop.Start());
-        Assert.Equal(2950, await customers.Read(new LastLoaded()));
+        Assert.Equal(2926, await customers.Read(new LastLoaded()));
         await Sql(source, "UPDATE customers SET name = '' WHERE name IS NULL");
         await Task.WhenAll(Postgres.LoadCustomers(source, customers), Postgres.LoadCustomers(source, customers));
-        Assert.Equal(6550, await customers.Send(new Load(long.MinValue, [new(1, new("a late batch", 0))])));
+        await customers.Send(new Load([new(1, new("a late batch", 0))]));
+        Assert.Equal(6550, await customers.Read(new LastLoaded()));
 
         var export = Path.Combine(shop.Folder, "customers.db");
         await Operate(shop, "export", "--output", export);
@@ -58,14 +59,13 @@ public sealed class TableRecipeSpecs
         await using var shop = await CustomerShop().Start();
         var customers = Of<Customers>(shop);
         await customers.Send(new Load(
-            long.MinValue,
             [.. Enumerable.Range(1, 600).Select(id => new RaftItem<long, Customer>(id, new("old", 0)))]));
         using var model = new CustomerNames(customers);
         await model.StartAsync(default);
         await Wait.Until("it has loaded", () => model.Names.Count == 600);
 
         await customers.Send(new Forget(7));
-        await customers.Send(new Load(600, [new(8, new("new", 0))]));
+        await customers.Send(new Rename(8, "new"));
 
         await Wait.Until("it has the last change", () => model.Names[8] == "new");
         Assert.Equal(599, model.Names.Count);
