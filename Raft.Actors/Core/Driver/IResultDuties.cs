@@ -37,6 +37,12 @@ internal interface IResultDuties
 
     Memory.Shortage Shortage { get; }
 
+    /// <summary>When the pause of the background work ends, or <see cref="TimeSpan.MaxValue"/>.</summary>
+    TimeSpan DueAt { get; }
+
+    /// <summary>Goes on with the background work if <see cref="DueAt"/> has come.</summary>
+    void Continue();
+
     /// <summary>Records what a member tells about its release.</summary>
     void Heard(Received received);
 

@@ -162,6 +162,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
         {
             _timers.Fire(Receive);
             _leases.Fire(Receive);
+            Results?.Continue();
         }
 
         if (_write.WhyOverdue(now) is { } overdue)
@@ -364,6 +365,7 @@ internal sealed partial class NodeDriver : INodeState, INodeThread
             at = Earlier(at, Role.Wake.At);
         at = Earlier(at, Earlier(_snapshots.DueAt, _mark.DueAt));
         at = _isSuspended ? at : Earlier(Earlier(at, _scrubber.DueAt), Earlier(_timers.DueAt, _leases.DueAt));
+        at = _isSuspended || Results is null ? at : Earlier(at, Results.DueAt);
         if (!_isStopped)
             _timer.Set(at);
     }

@@ -45,8 +45,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public DurableRows<TableHead> Disk { get; } = new();
 
-    /// <summary>The most rows that one step of a job passes.</summary>
-    public int RowsOfAChore { get; set; } = 256;
+    /// <summary>The most rows that one step of a job passes. Usually its time ends it first.</summary>
+    public int RowsOfAChore { get; set; } = 8192;
+
+    public ChorePace Pace { get; } = new();
 
     /// <summary>The size above which the node warns: the largest that we have measured.</summary>
     public long SupportedBytes { get; set; } = 10L << 30;
@@ -102,13 +104,6 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public bool IsDeclared { get; set; }
 
     public string? Refusal { get; set; }
-
-    /// <summary>Whether the next job copies a table or erases one. No request waits for that as for an index.</summary>
-    public bool HasPacedJob => TableJob.Next(_applied.Jobs, 0, mayGrow: true)?.Kind
-        is JobKind.Copy or JobKind.EraseTable or JobKind.EraseIndex;
-
-    /// <summary>The time in which this node has computed its last chore.</summary>
-    public TimeSpan ChoreTime { get; private set; }
 
     /// <summary>The position of the last entry that has asked all members for a <see cref="RowAudit"/>.</summary>
     public long AuditOrderedAt { get; private set; }
@@ -171,13 +166,15 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
             result = TableResult.Read(command, before.Position);
         else
         {
-            var began = TableMessages.ReadRequest(command) is (TableRequestKind.Chore, _) ? _now?.Invoke() : null;
+            var isChore = TableMessages.ReadRequest(command) is (TableRequestKind.Chore or TableRequestKind.CleanUp, _);
+            var began = isChore ? _now?.Invoke() : null;
             lock (Disk.Rows.Gate)
             {
                 var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows, _deleted), before)
                 {
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
+                    IsStepOver = began is null ? null : IsAfter(began.Value + Pace.StepTime),
                     HasSafeDefaults = HasSafeDefaults,
                     OnWrongEntry = _onWrongEntry,
                     WhyFull = leader.WhyFull is { } full && _machine.Grows(_handlers, command) != false ? full : null,
@@ -191,7 +188,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
             command = result.Write();
             if (began is { } start)
-                ChoreTime = _now!() - start;
+                Pace.Computed(start, _now!());
+            else
+                Pace.Yield();
         }
 
         _unapplied.Add(context, result, before.After(result.Rows, context.Index));
@@ -305,6 +304,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
+        Pace.Yield();
         lock (Disk.Rows.Gate)
             return _handlers.Answer(
                 new(new(Disk.Rows.View, null, _deleted), _applied) { OnWrongEntry = _onWrongEntry }, query);
@@ -331,6 +331,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     /// <summary>The problem of the build or the copy that would run next if there were room.</summary>
     public IEnumerable<Symptom> Paused(string why) => TableReports.PausedIn(_applied, why);
+
+    /// <summary>Whether a job has a further step, after those in flight.</summary>
+    public bool HasJob(long clockMs, bool mayGrow) =>
+        TableJob.Next(((Pace.InFlight > 0 ? _unapplied.Latest : null) ?? _applied).Jobs, clockMs, mayGrow) is not null;
 
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
     public bool HasChore(long clockMs, bool mayGrow = true)
@@ -379,6 +383,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
         return read(new TableTransaction(rows, state) { IsInBackground = true, OnWrongEntry = _onWrongEntry });
     });
+
+    private Func<bool> IsAfter(TimeSpan time) => () => _now!() > time;
 
     private void NoteIndexed(TableState after, TableResult result)
     {

@@ -24,8 +24,7 @@ internal sealed class TableWatch(
     private readonly MemberReleases _releases = new(node, tables);
     private readonly MigrationRoom _room = new(node, tables, images);
     private readonly RowAudit _audit = new(node, thread, tables, submit);
-    private TimeSpan _declareAt = TimeSpan.MinValue, _choreAt = TimeSpan.MinValue;
-    private (TimeSpan At, long Index) _choreBegan;
+    private TimeSpan _declareAt = TimeSpan.MinValue;
     private string? _warned;
     private bool _hasWarnedOfFacts;
 
@@ -55,6 +54,8 @@ internal sealed class TableWatch(
 
     public Shortage Shortage => _room.Shortage;
 
+    public TimeSpan DueAt { get; private set; } = TimeSpan.MaxValue;
+
     private MigrationWatch Migrations => field ??= new(node, thread, tables, _room, submit);
 
     private Func<bool> IsRolledOut => field ??= () => NotUpgraded() is [];
@@ -67,7 +68,12 @@ internal sealed class TableWatch(
     private bool HasCatalog =>
         node.HasState && Replica is { HasReplayed: true, IsJoining: false } && node.Applier.AppliedIndex > 0;
 
-    public void Heard(Received received) => _releases.Add(received);
+    public void Heard(Received received)
+    {
+        _releases.Add(received);
+        if (received.Message is ReadIndexRequest)
+            tables.Pace.Yield();
+    }
 
     public bool IsCompatible(NodeId member) => ReportOf(member) != 0;
 
@@ -115,26 +121,20 @@ internal sealed class TableWatch(
         }
 
         Migrations.TurnEnded(IsRolledOut);
-        if (node.ActingLeader is { } leader && node.Now >= _choreAt
-            && (_room.WhyPaused is null) is var mayGrow && tables.HasChore(leader.ClockMs(node.Now), mayGrow))
-        {
-            // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
-            (_choreAt, _choreBegan) = (TimeSpan.MaxValue, (node.Now, node.Ledger.Log.LastIndex));
-            var chore = new ClientCommand(
-                TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp));
-            submit(new ClientCall(0, chore, 0) { IsForwarded = true }, this);
-        }
-
+        ProposeChore();
         return null;
     }
 
-    void ICaller.Answer(ClientAnswer answer)
+    public void Continue()
     {
-        var yields = tables.HasPacedJob && node.Ledger.Log.LastIndex > _choreBegan.Index + 1;
-        _choreAt = node.Now + (answer is not CommandAnswer.Committed ? RetryPause
-            : yields ? CopyPace.PauseAfter(tables.ChoreTime, node.Now - _choreBegan.At)
-            : TimeSpan.Zero);
+        if (node.Now < DueAt)
+            return;
+        DueAt = TimeSpan.MaxValue;
+        if (HasCatalog && MayWork)
+            ProposeChore();
     }
+
+    void ICaller.Answer(ClientAnswer answer) => tables.Pace.Answered(node.Now, answer is CommandAnswer.Committed);
 
     private static string Sentence(string why) => $"The node's release would misread the tables. {why}";
 
@@ -155,6 +155,32 @@ internal sealed class TableWatch(
             : new(
                 $"{string.Join(", ", others)} has not shown that it runs a release with the leader's steps and "
                 + "indexes: finish the rollout first, and let new members catch up", others);
+
+    private void ProposeChore()
+    {
+        DueAt = TimeSpan.MaxValue;
+        if (node.ActingLeader is not { } leader)
+            return;
+        var (pace, clockMs, mayGrow) = (tables.Pace, leader.ClockMs(node.Now), _room.WhyPaused is null);
+        var hasJob = tables.HasJob(clockMs, mayGrow);
+        if (pace.NextAt(hasJob) is var at && node.Now < at)
+        {
+            DueAt = at;
+            return;
+        }
+
+        if (!hasJob && !tables.HasChore(clockMs, mayGrow))
+            return;
+
+        // The node would refuse all commands if its snapshots fell much further behind.
+        if (node.Applier.UncommittedBytes / 3 > node.Settings.SnapshotEveryBytes)
+            pace.Yield();
+        pace.Proposed();
+
+        // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
+        var chore = TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp);
+        submit(new ClientCall(0, new ClientCommand(chore), 0) { IsForwarded = true }, this);
+    }
 
     private void Declare()
     {

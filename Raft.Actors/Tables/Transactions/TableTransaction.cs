@@ -38,6 +38,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <inheritdoc cref="TableEngine.RowsOfAChore"/>
     public int RowsOfAChore { get; init; }
 
+    /// <summary>Tells whether the step of a job has used up its time, or is null if it has no limit.</summary>
+    public Func<bool>? IsStepOver { get; init; }
+
     /// <summary>Why a command must not add data, or null.</summary>
     public string? WhyFull { get; init; }
 

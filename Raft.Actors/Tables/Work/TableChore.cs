@@ -8,10 +8,14 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     /// <summary>What the log calls it.</summary>
     public const string Name = "background work on the tables";
 
-    private const int MaxBytes = 256 << 10, MaxProblems = 8;
+    private const int MaxBytes = 256 << 10, MaxReadBytes = 4 << 20, MaxProblems = 8;
+
+    /// <summary>After a savepoint, each write copies a path of the changes, so most rows get none.</summary>
+    private const int RowsOfASavepoint = 128;
+
     private const long RetryMs = 10_000;
 
-    /// <summary>A step ends when it has read or written this much. One more row and the jobs must still fit.</summary>
+    /// <summary>A step ends when it has written this much. One more row and the jobs must still fit.</summary>
     private int StepBytes => Math.Min(MaxBytes, tables.MaxResultBytes / 4);
 
     public void Run(bool mayGrow)
@@ -68,7 +72,11 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         }
     }
 
-    /// <summary>Returns the job after the step, and whether it has passed its last row.</summary>
+    /// <summary>
+    /// Returns the job after the step, and whether it has passed its last row. A row that fails ends the step at the
+    /// last savepoint, because a limit of the step may be the cause. The next step begins there, and has its own
+    /// savepoints after 1, 2, 4 and so on rows. So that row is soon the first of a step, and only then it counts.
+    /// </summary>
     private (TableJob Next, bool HasEnded) Step(TableJob job)
     {
         var (stored, prefix, handle) = PlanOf(job);
@@ -77,12 +85,14 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
                 .FirstOrDefault() is { } last)
             job = job with { End = last.Name };
-        var (done, read, jobBytes) = (0, 0L, TableJob.WriteAll(tables.Jobs).Length);
+        var (done, read, jobBytes, cursor) = (0, 0L, TableJob.WriteAll(tables.Jobs).Length, job.Cursor);
+        var saved = (Job: job, Changes: tables.Rows.Changes);
         foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor).TakeWhile(row => !job.EndsBefore(row)))
         {
-            if (done == tables.RowsOfAChore || (done > 0 && Math.Max(read, tables.Rows.Changes.Bytes) > StepBytes))
-                return (job, false);
-            var savepoint = tables.Rows.Changes.Copy();
+            if (done == tables.RowsOfAChore || (done > 0 && IsFull(read)))
+                return (Progress(), false);
+            if (int.IsPow2(done) || done % RowsOfASavepoint == 0)
+                saved = (Progress(), tables.Rows.Changes.Copy());
             try
             {
                 if (handle(row) is { } violation && job.Problems.Length < MaxProblems)
@@ -92,17 +102,20 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
             }
             catch (Exception broken)
             {
-                // After other rows, a limit of the step may be the cause. The next step begins with this one.
-                tables.RollBack(savepoint);
-                return done > 0 ? (job, false) : Failing(job, row, broken.Message);
+                tables.RollBack(saved.Changes);
+                return done > 0 ? (saved.Job, false) : Failing(job, row, broken.Message);
             }
 
-            job = job with { Cursor = row.Name, RowsDone = job.RowsDone + 1 };
-            (done, read) = (done + 1, read + row.Value.Length);
+            (done, read, cursor) = (done + 1, read + row.Value.Length, row.Name);
         }
 
-        return (job, true);
+        return (Progress(), true);
+
+        TableJob Progress() => job with { Cursor = cursor, RowsDone = job.RowsDone + done };
     }
+
+    private bool IsFull(long readBytes) =>
+        tables.Rows.Changes.Bytes > StepBytes || readBytes > MaxReadBytes || tables.IsStepOver?.Invoke() == true;
 
     /// <summary>The rows that a job passes, and what it does with each. That returns a violation, or null.</summary>
     private (RowTable Stored, byte[] Prefix, Func<Row, string?> Handle) PlanOf(TableJob job)

@@ -107,6 +107,10 @@ internal abstract class WatchedTables(
 
         public Actors.Memory.Shortage Shortage => inner.Shortage;
 
+        public TimeSpan DueAt => inner.DueAt;
+
+        public void Continue() => inner.Continue();
+
         public void Heard(Received received) => inner.Heard(received);
 
         public bool IsCompatible(NodeId member) => inner.IsCompatible(member);
