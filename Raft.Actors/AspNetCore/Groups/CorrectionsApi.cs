@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Client;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.AspNetCore;
 
@@ -30,26 +31,11 @@ internal sealed class CorrectionsApi(OperatorAccess access)
         if (await ContentsApi.Read(context) is not { } asked || !await TablesApi.HasTables(site, context)
             || await Read(context) is not { } request)
             return;
-        var (user, shard) = (OperatorAccess.UserOf(context), site.Group.Link.Shard);
-        var answer = Misrouted(request, shard?.Index ?? 0, shard?.Count ?? 1);
-        if (answer is null)
-        {
-            var order = new CorrectionOrder(user, (shard?.Index ?? 0) + 1, request).Write();
-            try
-            {
-                if (await AdminRequestsApi.Order(site, context, order, asked) is not { } done)
-                    return;
-                answer = CorrectionAnswer.Read(done.Result);
-            }
-            finally
-            {
-                var outcome = answer?.Outcome.ToString() ?? "NotConfirmed";
-                if (request.Mode == CorrectionMode.Apply)
-                    access.LogCorrection(user, site.Group.Name, request.Reason, outcome);
-            }
-        }
-
-        await context.Response.WriteAsJsonAsync(answer, CorrectionAnswers.Default.CorrectionAnswer);
+        var shard = site.Group.Link.Shard;
+        var order = new CorrectionOrder(OperatorAccess.UserOf(context), (shard?.Index ?? 0) + 1, request);
+        if ((Misrouted(request, shard?.Index ?? 0, shard?.Count ?? 1) ?? await Run(site, context, order, asked))
+            is { } answer)
+            await context.Response.WriteAsJsonAsync(answer, CorrectionAnswers.Default.CorrectionAnswer);
     }
 
     private static CorrectionAnswer? Misrouted(CorrectionRequest request, int shard, int shards) => (
@@ -80,6 +66,36 @@ internal sealed class CorrectionsApi(OperatorAccess access)
         {
             await Problems.BadRequest(context, $"The body is no request for a correction: {wrong.Message}.");
             return null;
+        }
+    }
+
+    /// <summary>Returns null after an answer with the error of the first line.</summary>
+    private async Task<CorrectionAnswer?> Run(
+        GroupSite site, HttpContext context, CorrectionOrder order, ListRequest asked)
+    {
+        var answers = await Task.WhenAll(order.Split().Select((one, at) => Send(one.Write(), isFirst: at == 0)));
+        return answers is [_, _, ..] and [not null, ..]
+            ? new(CorrectionOutcome.Checked) { Lines = CorrectionOrder.Decided(answers) }
+            : answers[0];
+
+        async Task<CorrectionAnswer?> Send(ReadOnlyMemory<byte> command, bool isFirst)
+        {
+            CorrectionAnswer? answer = null;
+            try
+            {
+                var done = isFirst
+                    ? await AdminRequestsApi.Order(site, context, command, asked)
+                    : await site.Group.Client.Execute(command, asked.Timeout, context.RequestAborted)
+                        as CommandAnswer.Committed;
+                return answer = done is null ? null : CorrectionAnswer.Read(done.Result);
+            }
+            finally
+            {
+                if (order.Request.Mode == CorrectionMode.Apply && answer?.Outcome != CorrectionOutcome.Skipped)
+                    access.LogCorrection(
+                        order.User, site.Group.Name, order.Request.Reason,
+                        answer?.Outcome.ToString() ?? "NotConfirmed");
+            }
         }
     }
 }

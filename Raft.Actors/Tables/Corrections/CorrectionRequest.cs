@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -41,7 +40,7 @@ internal enum CorrectionOutcome
     [JsonStringEnumMemberName("conflict")]
     Conflict,
 
-    /// <summary>It was not sent, because it builds on a line that was not applied.</summary>
+    /// <summary>It has not run, because it builds on a line that was not applied.</summary>
     [JsonStringEnumMemberName("skipped")]
     Skipped,
 
@@ -66,6 +65,14 @@ internal sealed record UniqueValue(
 internal sealed record CorrectionAnswer(
     CorrectionOutcome Outcome, string? Detail = null, int Line = 1, IReadOnlyList<UniqueValue>? Values = null)
 {
+    /// <summary>For a request that applies several lines: the answers to the first ones. Send the rest again.</summary>
+    public IReadOnlyList<CorrectionAnswer>? Lines { get; init; }
+
+    /// <summary>Whether the line has its receipt now.</summary>
+    [JsonIgnore]
+    public bool IsDone =>
+        Outcome is CorrectionOutcome.Applied or CorrectionOutcome.AppliedEarlier or CorrectionOutcome.NoChange;
+
     public static CorrectionAnswer Read(ReadOnlyMemory<byte> reply)
     {
         var from = new CompactReader(reply);
@@ -87,18 +94,21 @@ internal sealed record CorrectionAnswer(
 /// <summary>The body of the route for corrections.</summary>
 /// <param name="Mode">What to do.</param>
 /// <param name="Reason">Why the user corrects rows.</param>
-/// <param name="Lines">One line, or in a check several.</param>
+/// <param name="Lines">The lines. A dry run has only one.</param>
 internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IReadOnlyList<Correction> Lines)
 {
     public const int MaxBytes = (2 * Correction.MaxBytes) + (64 << 10), MaxLines = 256, MaxReasonLength = 200;
 
+    /// <summary>The most lines that one request applies.</summary>
+    public const int MaxApplied = 64;
+
     private static readonly string[] Modes = ["check", "dryRun", "apply"];
 
     /// <summary>
-    /// A hash of the lines before this one in its file that it builds on, or 0. It is part of the receipt, because the
-    /// same line is another step after other lines.
+    /// For each line, a hash of the earlier lines of its file that it builds on, or 0. It is part of the receipt,
+    /// because the same line is another step after other lines. Those that are missing are 0.
     /// </summary>
-    public int Lineage { get; init; }
+    public IReadOnlyList<int> Lineages { get; init; } = [];
 
     /// <summary>In a dry run: rows as the earlier lines would have left them. Only their <c>after</c> counts.</summary>
     public Correction? Assumed { get; init; }
@@ -112,19 +122,22 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
     /// <exception cref="FormatException">The bytes are anything else.</exception>
     public static CorrectionRequest Read(ReadOnlySpan<byte> json) => Correction.Parse(json, nesting: 2, body =>
     {
-        Correction.CheckFields(body, "the request", "mode", "reason", "lineage", "lines", "assumed");
+        Correction.CheckFields(body, "the request", "mode", "reason", "lineage", "lineages", "lines", "assumed");
         var mode = Array.IndexOf(Modes, Correction.Text(body, "mode")) is >= 0 and var known
             ? (CorrectionMode)known
             : throw new FormatException($"\"mode\" must be one of {string.Join(", ", Modes)}");
-        var (reason, most) = (Correction.Text(body, "reason") ?? "", mode == CorrectionMode.Check ? MaxLines : 1);
+        var reason = Correction.Text(body, "reason") ?? "";
+        var most = mode == CorrectionMode.Check ? MaxLines : mode == CorrectionMode.Apply ? MaxApplied : 1;
         if (ProblemOf(reason) is { } problem)
             throw new FormatException(problem);
         if (Correction.Field(body, "lines") is not { ValueKind: JsonValueKind.Array } lines
             || lines.GetArrayLength() == 0 || lines.GetArrayLength() > most)
-            throw new FormatException($"\"lines\" must have one correction, or in a check up to {MaxLines}");
+            throw new FormatException(
+                $"\"lines\" must have one correction in a dry run, up to {MaxApplied} to apply, or up to {MaxLines} in "
+                + "a check");
         return new CorrectionRequest(mode, reason, [.. lines.EnumerateArray().Select(Correction.Read)])
         {
-            Lineage = Correction.Number(body, "lineage") ?? 0,
+            Lineages = LineagesIn(body, lines.GetArrayLength()),
             Assumed = Correction.Field(body, "assumed") is not { } assumed ? null
                 : mode == CorrectionMode.DryRun ? Correction.Read(assumed)
                 : throw new FormatException("only a dry run can have \"assumed\""),
@@ -136,8 +149,16 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
         to.WriteStartObject();
         to.WriteString("mode", Modes[(int)Mode]);
         to.WriteString("reason", Reason);
-        if (Lineage > 0)
-            to.WriteNumber("lineage", Lineage);
+        if (Lineages is [> 0 and var only])
+            to.WriteNumber("lineage", only);
+        else if (Lineages.Count > 1)
+        {
+            to.WriteStartArray("lineages");
+            foreach (var lineage in Lineages)
+                to.WriteNumberValue(lineage);
+            to.WriteEndArray();
+        }
+
         to.WriteStartArray("lines");
         foreach (var line in Lines)
             to.WriteRawValue(line.Write().Span, skipInputValidation: true);
@@ -150,42 +171,13 @@ internal sealed record CorrectionRequest(CorrectionMode Mode, string Reason, IRe
 
         to.WriteEndObject();
     });
-}
 
-/// <summary>A request on its way to the leader.</summary>
-/// <param name="User">Who has sent it.</param>
-/// <param name="Shard">The number of the shard that gets it. It is 1 for a group that is no shard.</param>
-/// <param name="Request">The request.</param>
-internal sealed record CorrectionOrder(string User, int Shard, CorrectionRequest Request)
-{
-    /// <exception cref="CommandFailedException">The bytes are anything else.</exception>
-    public static CorrectionOrder Read(ReadOnlyMemory<byte> body)
+    private static int[] LineagesIn(JsonElement body, int lines) => Correction.Field(body, "lineages") switch
     {
-        var from = new CompactReader(body);
-        var (user, shard, length, packed) = (from.Text(), (int)from.Number(), from.Number(), from.Blob());
-        var json = new byte[Math.Clamp(length, 0, CorrectionRequest.MaxBytes)];
-        try
-        {
-            return from.Complete && BrotliDecoder.TryDecompress(packed.Span, json, out _)
-                ? new(user, shard, CorrectionRequest.Read(json))
-                : throw new FormatException("it is damaged");
-        }
-        catch (FormatException wrong)
-        {
-            throw new CommandFailedException($"the leader cannot read the correction: {wrong.Message}");
-        }
-    }
-
-    /// <summary>
-    /// The command for the leader. It is compressed because a line has each row twice, and so could not take back a
-    /// command whose rows have half of <c>raft.max-command-size</c>.
-    /// </summary>
-    public ReadOnlyMemory<byte> Write()
-    {
-        var json = Request.Write().Span;
-        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(json.Length)];
-        BrotliEncoder.TryCompress(json, packed, out var length, quality: 2, window: 22);
-        var body = new CompactWriter().Text(User).Number(Shard).Number(json.Length).Blob(packed.AsSpan(0, length));
-        return TableMessages.Request(TableRequestKind.Correct, body.Written.Span);
-    }
+        null => [Correction.Number(body, "lineage") ?? 0],
+        { ValueKind: JsonValueKind.Array } all when all.GetArrayLength() == lines && all.EnumerateArray().All(one =>
+            one.ValueKind == JsonValueKind.Number && one.TryGetInt32(out var number) && number >= 0) =>
+            [.. all.EnumerateArray().Select(one => one.GetInt32())],
+        _ => throw new FormatException("\"lineages\" must have a whole number for each line"),
+    };
 }

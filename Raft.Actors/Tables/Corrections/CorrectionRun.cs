@@ -1,8 +1,8 @@
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Sends the lines of a file, one after the other. A line that changes a row again builds on the earlier one, so it is
-/// skipped unless that was applied.
+/// Sends the lines of a file in their order, and more of them at once as long as they succeed. A line that changes a
+/// row again builds on the earlier one, so it is skipped unless that was applied.
 /// </summary>
 /// <param name="file">The file.</param>
 /// <param name="reason">The user's reason.</param>
@@ -13,7 +13,7 @@ namespace Raft.Actors.Machines;
 internal sealed class CorrectionRun(
     CorrectionFile file, string reason, bool isDry, Func<int, CorrectionRequest, Task<CorrectionAnswer>> send)
 {
-    private const int CheckedBytes = 64 << 10;
+    private const int RequestBytes = 64 << 10, MostTrials = 16;
 
     /// <summary>For each row, a hash of the last line with it and of all that this builds on.</summary>
     private readonly Dictionary<UInt128, int> _lineages = [];
@@ -22,6 +22,12 @@ internal sealed class CorrectionRun(
     private readonly Dictionary<UInt128, int> _blocked = [];
 
     private readonly AssumedRows _assumed = new(file);
+
+    /// <summary>The lines that are read and have no answer yet.</summary>
+    private readonly List<OpenLine> _open = [];
+
+    /// <summary>After a request has thrown: the number of the first line without an answer.</summary>
+    public int NextNumber => _open[0].Line.Number;
 
     /// <summary>Lets the leaders check all lines. Returns the answer about an invalid one, or null.</summary>
     /// <param name="progress">Gets the number of lines that have passed.</param>
@@ -45,24 +51,86 @@ internal sealed class CorrectionRun(
         return null;
     }
 
-    /// <summary>Applies or tries a line. Call it for each line of the file, in their order.</summary>
-    public async Task<CorrectionAnswer> Next(CorrectionLine line)
+    /// <summary>Applies or tries all lines, and returns each with its answer, in their order.</summary>
+    public async IAsyncEnumerable<(CorrectionLine Line, CorrectionAnswer Answer)> Answers()
     {
-        var rows = line.Correction.Rows.Select(row => CorrectionJson.IdOf(row, line.Shard)).ToList();
-        var mode = isDry ? CorrectionMode.DryRun : CorrectionMode.Apply;
-        var request = new CorrectionRequest(mode, reason, [line.Correction]) { Lineage = Follow(line, rows) };
-        var answer = rows.FindIndex(_blocked.ContainsKey) is >= 0 and var at
-            ? new(
-                CorrectionOutcome.Skipped,
-                $"it builds on line {_blocked[rows[at]]}, which has {line.Correction.Rows[at]} too and is not applied")
-            : isDry ? await Try(line, rows, request) : await send(line.Shard, request);
-        if (answer.Outcome is not
-            (CorrectionOutcome.Applied or CorrectionOutcome.AppliedEarlier or CorrectionOutcome.NoChange))
-            rows.ForEach(row => _blocked.TryAdd(row, line.Number));
-        return answer with { Line = line.Number, Values = null };
+        using var lines = file.Lines.GetEnumerator();
+
+        // The first line goes alone, so that an error before any answer means that no other line has run.
+        for (var width = 1; Fill(lines, width);)
+        {
+            var batch = NextBatch(width);
+            var answers = batch is [] ? [Skip(_open[0])] : isDry ? await Try(batch) : await Apply(batch);
+            foreach (var (open, answer) in _open.Zip(answers))
+            {
+                if (!answer.IsDone)
+                    open.Rows.ForEach(row => _blocked.TryAdd(row, open.Line.Number));
+                yield return (open.Line, answer with { Line = open.Line.Number, Values = null });
+            }
+
+            _open.RemoveRange(0, answers.Count);
+
+            // The lines behind one that fails are sent in vain.
+            width = isDry ? MostTrials
+                : answers.Count >= batch.Count && answers[^1].IsDone ? Math.Min(2 * width, CorrectionRequest.MaxApplied)
+                : Math.Max(1, answers.Count);
+        }
     }
 
-    /// <summary>Returns the <see cref="CorrectionRequest.Lineage"/> of a line, and notes it for later ones.</summary>
+    /// <summary>Reads ahead. Returns false after the last line.</summary>
+    private bool Fill(IEnumerator<CorrectionLine> lines, int count)
+    {
+        for (var bytes = _open.Sum(one => one.Line.Bytes); _open.Count < count && bytes < RequestBytes;)
+        {
+            if (!lines.MoveNext())
+                break;
+            var line = lines.Current;
+            var rows = line.Correction.Rows.Select(row => CorrectionJson.IdOf(row, line.Shard)).ToList();
+            _open.Add(new(line, rows, Follow(line, rows)));
+            bytes += line.Bytes;
+        }
+
+        return _open.Count > 0;
+    }
+
+    /// <summary>The next lines that can go together; none if the first is blocked. Trials must share no row.</summary>
+    private List<OpenLine> NextBatch(int width)
+    {
+        var (batch, rows, bytes) = (new List<OpenLine>(), new HashSet<UInt128>(), 0);
+        foreach (var open in _open.Take(width))
+        {
+            bytes += open.Line.Bytes;
+            if (open.Rows.Exists(_blocked.ContainsKey) || open.Line.Shard != _open[0].Line.Shard
+                || (batch.Count > 0 && bytes > RequestBytes) || (isDry && rows.Overlaps(open.Rows)))
+                break;
+            batch.Add(open);
+            rows.UnionWith(open.Rows);
+        }
+
+        return batch;
+    }
+
+    private CorrectionAnswer Skip(OpenLine open)
+    {
+        var at = open.Rows.FindIndex(_blocked.ContainsKey);
+        return new(
+            CorrectionOutcome.Skipped,
+            $"it builds on line {_blocked[open.Rows[at]]}, which has {open.Line.Correction.Rows[at]} too and is not "
+            + "applied");
+    }
+
+    /// <summary>A request with several lines that is refused as a whole gives no answer.</summary>
+    private async Task<IReadOnlyList<CorrectionAnswer>> Apply(List<OpenLine> batch)
+    {
+        var request = new CorrectionRequest(CorrectionMode.Apply, reason, batch.ConvertAll(one => one.Line.Correction))
+        {
+            Lineages = batch.ConvertAll(one => one.Lineage),
+        };
+        var answer = await send(batch[0].Line.Shard, request);
+        return batch.Count == 1 ? [answer] : answer.Lines ?? [];
+    }
+
+    /// <summary>Returns the lineage of a line, and notes it for later ones.</summary>
     private int Follow(CorrectionLine line, List<UInt128> rows)
     {
         var earlier = new CompactWriter();
@@ -77,22 +145,34 @@ internal sealed class CorrectionRun(
     }
 
     /// <summary>The first answer shows which other rows matter, because they free or take the same values.</summary>
-    private async Task<CorrectionAnswer> Try(CorrectionLine line, List<UInt128> rows, CorrectionRequest request)
+    private async Task<IReadOnlyList<CorrectionAnswer>> Try(List<OpenLine> batch)
     {
-        var answer = await send(line.Shard, request with { Assumed = _assumed.Of(rows) });
-        if (_assumed.Rivals(answer.Values ?? []).Except(rows).ToList() is [_, ..] rivals)
-            answer = await send(line.Shard, request with { Assumed = _assumed.Of(rows.Concat(rivals)) });
-        if (answer.Outcome == CorrectionOutcome.Applied)
-            _assumed.Add(line, rows, answer.Values ?? []);
-        return answer;
+        var answers = await Task.WhenAll(batch.ConvertAll(open => TryWith(open, open.Rows)));
+        foreach (var (at, open) in batch.Index())
+        {
+            if (_assumed.Rivals(answers[at].Values ?? []).Except(open.Rows).ToList() is [_, ..] rivals)
+                answers[at] = await TryWith(open, open.Rows.Concat(rivals));
+            if (answers[at].Outcome == CorrectionOutcome.Applied)
+                _assumed.Add(open.Line, open.Rows, answers[at].Values ?? []);
+        }
+
+        return answers;
     }
+
+    private Task<CorrectionAnswer> TryWith(OpenLine open, IEnumerable<UInt128> rows) => send(
+        open.Line.Shard,
+        new(CorrectionMode.DryRun, reason, [open.Line.Correction])
+        {
+            Lineages = [open.Lineage],
+            Assumed = _assumed.Of(rows),
+        });
 
     private IEnumerable<List<CorrectionLine>> Batches()
     {
         var (batch, bytes) = (new List<CorrectionLine>(), 0);
         foreach (var line in file.Lines)
         {
-            if (batch.Count == CorrectionRequest.MaxLines || (batch.Count > 0 && bytes + line.Bytes > CheckedBytes))
+            if (batch.Count == CorrectionRequest.MaxLines || (batch.Count > 0 && bytes + line.Bytes > RequestBytes))
             {
                 yield return batch;
                 (batch, bytes) = ([], 0);
@@ -104,6 +184,8 @@ internal sealed class CorrectionRun(
 
         yield return batch;
     }
+
+    private sealed record OpenLine(CorrectionLine Line, List<UInt128> Rows, int Lineage);
 }
 
 /// <summary>

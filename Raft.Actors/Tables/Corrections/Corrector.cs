@@ -70,6 +70,8 @@ internal sealed class Corrector(
 
     private CorrectionAnswer Answer(RowChanges savepoint)
     {
+        if (!order.After.All(earlier => ReceiptOf(earlier).Exists()))
+            return new(CorrectionOutcome.Skipped);
         List<CheckedRow> rows = [];
         foreach (var (at, line) in _request.Lines.Index())
         {
@@ -107,8 +109,7 @@ internal sealed class Corrector(
         var found = rows.ConvertAll(Find);
         var conflict = found.Find(one => !StoredJson.AreEqual(one.Json, one.Row.Before));
         var changed = found.FindAll(one => !StoredJson.AreEqual(one.Row.Before, one.Row.After, isExact: true));
-        var receipt = Receipts.OfCorrection(
-            tables, CorrectionJson.IdOf(_request.Lines[0], order.Shard), _request.Lineage, clockMs, ReceiptMs);
+        var receipt = ReceiptOf(order.Id);
         if (receipt.Exists())
             return new(CorrectionOutcome.AppliedEarlier, conflict is not null || changed.Count == 0 ? null
                 : "it was applied earlier, and its rows have the old values again. To repeat it, change its \"note\"");
@@ -140,6 +141,8 @@ internal sealed class Corrector(
         TableGrowth.Check(tables, savepoint, PendingWork.Empty with { Touched = [] });
         return new(changed.Count > 0 ? CorrectionOutcome.Applied : CorrectionOutcome.NoChange);
     }
+
+    private Receipts ReceiptOf(LineId id) => Receipts.OfCorrection(tables, id.Hash, id.Lineage, clockMs, ReceiptMs);
 
     private FoundRow Find(CheckedRow row) => tables.Rows.Find(row.Name) is { } old
         ? new(row, old, StoredJson.Parse(row.Table.Complete(TableRow.Of(old))))

@@ -70,7 +70,7 @@ internal sealed class CorrectVerb : ClientVerb
         using var cluster = Cluster(line);
         var client = new CorrectionClient(cluster, Nodes(line), TimeoutOf(line));
         var run = new CorrectionRun(file, reason, isDry, async (shard, request) =>
-            AnswerIn(await client.Send(Set is null ? name : $"{name}-{shard}", request, cancel)));
+            AnswerIn(await client.Send(Set is null ? name : $"{name}-{shard}", request, cancel), request));
         try
         {
             if (await run.Check(done => Progress(line, $"checked {done} of {file.Count} lines")) is { } invalid)
@@ -84,12 +84,16 @@ internal sealed class CorrectVerb : ClientVerb
         return await Correct(line, file, run, isDry);
     }
 
-    private static CorrectionAnswer AnswerIn(HttpAnswer answer) => answer switch
+    private static CorrectionAnswer AnswerIn(HttpAnswer answer, CorrectionRequest request) => answer switch
     {
         { Ok: true } => answer.Read(CorrectionAnswers.Default.CorrectionAnswer),
 
         // The line is too large for a command.
         { Status: HttpStatusCode.Conflict, IsForeign: false } => new(CorrectionOutcome.Invalid, answer.Problem.Detail),
+
+        // A process of version 0.8.0 applies only one line at a time.
+        { Status: HttpStatusCode.BadRequest } when request is { Mode: CorrectionMode.Apply, Lines.Count: > 1 } =>
+            new(CorrectionOutcome.Invalid),
         _ => throw new NoAnswerException(answer),
     };
 
@@ -141,33 +145,33 @@ internal sealed class CorrectVerb : ClientVerb
     private async Task<int> Correct(ParseResult line, CorrectionFile file, CorrectionRun run, bool isDry)
     {
         var counts = new Dictionary<CorrectionOutcome, int> { [CorrectionOutcome.Applied] = 0 };
-        var code = ExitCode.Done;
-        foreach (var (done, next) in file.Lines.Index())
+        var (code, done, stoppedAt) = (ExitCode.Done, 0, default(int?));
+        try
         {
-            Progress(line, $"{done} of {file.Count} lines are done");
-            try
+            await foreach (var (next, answer) in run.Answers())
             {
-                var answer = await run.Next(next);
                 counts[answer.Outcome] = counts.GetValueOrDefault(answer.Outcome) + 1;
                 Print(line, next, answer, isDry);
+                Progress(line, $"{++done} of {file.Count} lines are done");
                 if (answer.Outcome >= CorrectionOutcome.Conflict)
                     code = ExitCode.NotFound;
                 if (answer.Outcome != CorrectionOutcome.Invalid)
                     continue;
+                stoppedAt = next.Number;
+                break;
             }
-            catch (NoAnswerException failed)
-            {
-                code = Fail(line, isDry ? failed.WithoutChanges : failed.Answer);
+        }
+        catch (NoAnswerException failed)
+        {
+            (code, stoppedAt) = (Fail(line, isDry ? failed.WithoutChanges : failed.Answer), run.NextNumber);
 
-                // The other codes would promise that nothing has changed.
-                if (code != ExitCode.Unknown && !isDry && done > 0)
-                    code = ExitCode.NotFound;
-            }
-
-            WriteError(line, $"stopped at line {next.Number}. Run it again to go on: no line is applied twice");
-            break;
+            // The other codes would promise that nothing has changed.
+            if (code != ExitCode.Unknown && !isDry && done > 0)
+                code = ExitCode.NotFound;
         }
 
+        if (stoppedAt is not null)
+            WriteError(line, $"stopped at line {stoppedAt}. Run it again to go on: no line is applied twice");
         if (!WantsJson(line))
             line.InvocationConfiguration.Output.WriteLine(
                 $"{file.Count} {(file.Count == 1 ? "line" : "lines")}: {Summary(counts, isDry)}");

@@ -9,6 +9,12 @@ public abstract class CorrectionBench : TableBench
     /// <summary>Whether the answer to a request is lost, so that it is sent again.</summary>
     private protected Func<bool> LosesAnswer { get; set; } = () => false;
 
+    /// <summary>Changes the order in which the lines of one request reach the leader.</summary>
+    private protected Action<int[]> Reorder { get; set; } = _ => { };
+
+    /// <summary>The number of requests that have applied lines.</summary>
+    private protected int Requests { get; private set; }
+
     private protected static string Row(object key, string? before, string? after, string table = "items") =>
         $"{{'table':'{table}','key':{key},'before':{before ?? "null"},'after':{after ?? "null"}}}";
 
@@ -29,13 +35,18 @@ public abstract class CorrectionBench : TableBench
         var file = FileOf(lines);
         var run = new CorrectionRun(file, "ticket 7", isDry, (shard, request) =>
         {
-            var order = new CorrectionOrder("ana", shard, request).Write();
+            var orders = new CorrectionOrder("ana", shard, request).Split();
+            Requests += request.Mode == CorrectionMode.Apply ? 1 : 0;
             while (LosesAnswer())
-                Commit(order);
-            return Task.FromResult(
-                CorrectionAnswer.Read(Commit(order)));
+                Deliver(orders);
+            var answers = Deliver(orders);
+            return Task.FromResult(answers is [var only]
+                ? only
+                : new(CorrectionOutcome.Checked) { Lines = CorrectionOrder.Decided(answers) });
         });
-        return run.Check().Result is { } invalid ? [invalid] : [.. file.Lines.Select(line => run.Next(line).Result)];
+        return run.Check().Result is { } invalid
+            ? [invalid]
+            : [.. run.Answers().ToBlockingEnumerable().Select(one => one.Answer)];
     }
 
     /// <summary>Runs a file after its dry run, which must change nothing and foresee each answer.</summary>
@@ -56,6 +67,15 @@ public abstract class CorrectionBench : TableBench
     private protected string Invalid(params string[] lines) => Refusal(CorrectionOutcome.Invalid, lines);
 
     private protected string Conflict(string line) => Refusal(CorrectionOutcome.Conflict, [line]);
+
+    private CorrectionAnswer[] Deliver(List<CorrectionOrder> orders)
+    {
+        var (places, answers) = (Enumerable.Range(0, orders.Count).ToArray(), new CorrectionAnswer[orders.Count]);
+        Reorder(places);
+        Array.ForEach(places, at => Append(orders[at].Write()));
+        Array.ForEach(places, at => answers[at] = CorrectionAnswer.Read(ApplyNext()));
+        return answers;
+    }
 
     private string Refusal(CorrectionOutcome outcome, string[] lines)
     {

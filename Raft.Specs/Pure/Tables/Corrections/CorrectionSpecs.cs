@@ -147,10 +147,31 @@ public sealed class CorrectionSpecs : CorrectionBench
         Assert.Contains("raft.max-command-size", Conflict(Line([.. many])));
     }
 
+    [Fact]
+    public void Many_lines_share_a_request_and_each_has_its_own_entry()
+    {
+        var lines = Enumerable.Range(1, 255).Select(age => Age(age, age + 1)).ToArray();
+
+        Assert.All(Run(isDry: false, lines), answer => Assert.Equal(Applied, answer.Outcome));
+
+        // 1, 2, 4 and so on up to 64 lines, and twice 64.
+        Assert.Equal((9, 256), (Requests, Read(() => _users[1].Age)));
+        Assert.Equal(255, Log.Count(entry => entry.Payload.Span.IndexOf("correction by ana"u8) >= 0));
+    }
+
+    [Fact]
+    public void A_line_that_overtakes_another_does_not_run_before_it()
+    {
+        Reorder = Array.Reverse;
+        string[] lines = [Age(1, 2), Line(Row(2, U(2, 2), null)), Line(Row(4, null, U(2, 4)))];
+
+        Assert.Equal([Applied, Applied, Applied], Correct(lines));
+    }
+
     /// <summary>The model is a dictionary. Few keys and values give many chains, conflicts and duplicates.</summary>
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
-    public void Random_files_agree_with_a_model_and_their_dry_runs_also_if_answers_are_lost()
+    public void Random_files_agree_with_a_model_and_their_dry_runs_also_if_answers_are_lost_and_lines_overtake()
     {
         var outcomes = new HashSet<CorrectionOutcome>();
         for (var seed = 1; seed <= 150; seed++)
@@ -176,11 +197,12 @@ public sealed class CorrectionSpecs : CorrectionBench
 
             var foreseen = Run(isDry: true, [.. lines]);
             LosesAnswer = () => random.Next(4) == 0;
+            Reorder = places => random.Shuffle(places.AsSpan(random.Next(places.Length)));
             var answers = Run(isDry: false, [.. lines]);
 
             outcomes.UnionWith(answers.Select(answer => answer.Outcome));
-            Assert.True(expected.SequenceEqual(foreseen.Select(IsDone)), $"the dry run of seed {seed}");
-            Assert.True(expected.SequenceEqual(answers.Select(IsDone)), $"the run of seed {seed}");
+            Assert.True(expected.SequenceEqual(foreseen.Select(one => one.IsDone)), $"the dry run of seed {seed}");
+            Assert.True(expected.SequenceEqual(answers.Select(one => one.IsDone)), $"the run of seed {seed}");
             Assert.Equal(model, Stored());
             Assert.Equal(
                 model.OrderBy(one => one.Value.Mail, StringComparer.Ordinal).Select(one => one.Key),
@@ -194,8 +216,6 @@ public sealed class CorrectionSpecs : CorrectionBench
         Assert.Superset(
             new HashSet<CorrectionOutcome>([Applied, AppliedEarlier, NoChange, CorrectionOutcome.Conflict, Skipped]),
             outcomes);
-
-        static bool IsDone(CorrectionAnswer answer) => answer.Outcome is Applied or AppliedEarlier or NoChange;
 
         static string? JsonOf(User? user) => user is null ? null : $"{{'Mail':'{user.Mail}','Age':{user.Age}}}";
 
