@@ -84,6 +84,9 @@ internal sealed record MachineAbilities
     /// <summary>That unused space, which new data takes first. Any thread may ask.</summary>
     public Func<long> UnusedBytes { get; init; } = () => 0;
 
+    /// <summary>The last position after which that space is to be returned, or 0.</summary>
+    public Func<long> ErasedAt { get; init; } = () => 0;
+
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>
     public Action? EmptyLog { get; init; }
 

@@ -123,11 +123,14 @@ internal sealed class DeclaredMigrations
     }
 
     /// <summary>Finds the place for a new copy. Also returns the catalog in which its ids are taken.</summary>
-    public (CopyPlace Place, TableCatalog Next) Reserve(TableCatalog catalog, int version)
+    public (CopyPlace Place, TableCatalog Next) Reserve(TableCatalog catalog, int version, params TableIndex[] kept)
     {
         var (next, targets) = (catalog.Next(catalog.Root, catalog.Indexes), TargetsOf(catalog, version).ToList());
         var place = new CopyPlace(
-            Build, next.Revision, next.LastId + 1, targets.Count, targets.Sum(table => table.Indexes.Count));
+            Build, next.Revision, next.LastId + 1, targets.Count, targets.Sum(table => table.Indexes.Count) - kept.Length)
+        {
+            Kept = [.. kept.Select(index => (index.Name, index.Id))],
+        };
         return (place, next with { LastId = next.LastId + place.Tables + place.Indexes });
     }
 

@@ -139,6 +139,8 @@ internal sealed class RolledTables : IDisposable
         {
             var (result, before) = (TableResult.Read(command, rows.Head.Position), Tables);
             var old = Array.ConvertAll(result.Rows, rows.Put);
+            if (result.Erased is { } range)
+                rows.Erase(range);
             (rows.Head.Position, LastUtcMs) = (context.Index, result.Cause.Stamp?.UtcMs ?? LastUtcMs);
             if (Array.Exists(result.Rows, row => MetaRows.KindOf(row) == MetaKind.Catalog))
                 ReadCatalog();

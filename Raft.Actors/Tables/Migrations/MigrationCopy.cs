@@ -7,6 +7,12 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class MigrationCopy(TableRelease release, TableTransaction tables, TableJob job)
 {
+    /// <summary>A kept index whose entries differ between the two forms of a stored row, or null.</summary>
+    private TableIndex? _changed;
+
+    /// <summary>Whether the copy has to begin again, and write such an index itself.</summary>
+    public bool HasChangedKeptIndex => _changed is not null;
+
     private DeclaredMigrations Migrations => release.Migrations;
 
     private IEnumerable<Migration> All => Migrations.Pending(tables.Catalog, job.Version);
@@ -28,12 +34,16 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         new MigrationCopy(release, tables, job).Restart();
     }
 
-    /// <summary>Ends the copy of another build, whose functions may differ. This comes first in each entry.</summary>
+    /// <summary>
+    /// Ends the copy of another build, whose functions may differ, and repeats one that has lost a kept index. This
+    /// comes first in each entry.
+    /// </summary>
     public void Adopt()
     {
-        if (job.Place?.Build == Migrations.Build)
+        var isOwn = job.Place?.Build == Migrations.Build;
+        if (isOwn && tables.Catalog.Indexes.Count(job.Place!.Keeps) == job.Place.Kept.Length)
             return;
-        if (job.Phase == MigrationPhase.Activated)
+        if (isOwn || job.Phase == MigrationPhase.Activated)
             Restart();
         else
             Discard(null);
@@ -96,6 +106,8 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
             foreach (var (migration, row, _) in changed.Where(one => one is { IsMissed: true, Row.IsDeleted: false }))
                 Store(migration, row, migration.Converter!.Read(tables, row));
             tables.CheckSize(otherBytes);
+            if (_changed is not null)
+                throw tables.Pause($"the index {_changed.Name} cannot take both forms of this row", job.Version);
         }
         catch (CommandFailedException) when (tables.Rows.Changes.Bytes + otherBytes > tables.MaxResultBytes)
         {
@@ -113,7 +125,11 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         if (next is not null && done.Problems.Length < CopyReport.MaxRows)
             tables.SetJob(job, At(next) with { Place = job.Place, Problems = done.Problems });
         else if (!done.Problems.IsEmpty)
-            Discard(done with { Phase = MigrationPhase.Failed, Place = job.Place! with { Tables = 0, Indexes = 0 } });
+            Discard(done with
+            {
+                Phase = MigrationPhase.Failed,
+                Place = job.Place! with { Tables = 0, Indexes = 0, Kept = [] },
+            });
         else if (job.Phase == MigrationPhase.Activated)
             Switch(tables.Catalog);
         else
@@ -129,6 +145,23 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         tables.SetCatalog(Migrations.Switch(activated, job.Version, job.Place!), hasBuiltIndexes: true);
     }
 
+    /// <summary>Begins again. It keeps no further index, so each changed one costs at most one more pass.</summary>
+    public void Restart()
+    {
+        // A member of version 0.8.0 can meet an activated copy, and could not read its place.
+        var isActivated = job.Phase == MigrationPhase.Activated;
+        var kept = (isActivated ? [] : KeptIndexes.Candidates(tables, [.. All]))
+            .Where(index => job.Place?.Keeps(index) != false && index.Id != _changed?.Id);
+        var (place, reserved) = Migrations.Reserve(tables.Catalog, job.Version, [.. kept]);
+        Discard(At(All.First()) with
+        {
+            Phase = isActivated ? job.Phase : MigrationPhase.Copying,
+            Place = place,
+            RetryMs = job.AwaitsFill ? TableJob.Never : 0,
+        });
+        tables.SetCatalog(reserved);
+    }
+
     private static bool HasUniqueIndex(Migration migration) =>
         migration.Targets[0].Indexes.Any(one => one.Index.IsUnique);
 
@@ -140,13 +173,6 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         {
             Phase = job.Phase,
         };
-
-    private void Restart()
-    {
-        var (place, reserved) = Migrations.Reserve(tables.Catalog, job.Version);
-        Discard(At(All.First()) with { Place = place, RetryMs = job.AwaitsFill ? TableJob.Never : 0 });
-        tables.SetCatalog(reserved);
-    }
 
     /// <summary>Has the hidden tables erased, and puts another job in the place of this one, or none.</summary>
     private void Discard(TableJob? next)
@@ -172,7 +198,12 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         var key = Row.Key(TableHead.Data, (byte[])[.. table.Stored.Prefix, .. source.Name.Span[prefix.Length..]]);
         var old = tables.Rows.Find(key);
         if (row is not null)
-            target.Store(tables, table, key, TableRow.Of(source).Key, old, row);
+        {
+            var json = target.Store(tables, table, key, TableRow.Of(source).Key, old, row);
+            _changed ??= KeptIndexes.ChangedBy(
+                tables, (tables.Binding[migration.Source.Name], source),
+                (Hidden.WithKeptIndexes(target.Name), key, json));
+        }
         else if (old is not null)
             tables.Replace(table, key, old, null);
     }

@@ -18,9 +18,10 @@ internal sealed class ChorePace
 
     private static readonly TimeSpan LongStep = TimeSpan.FromMilliseconds(8), ShortStep = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PauseForTheDisk = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _retryAt = TimeSpan.MinValue, _resumeAt = TimeSpan.MinValue;
-    private bool _isQueued, _yields;
+    private bool _isQueued, _yields, _awaitsDisk;
 
     /// <summary>The steps that are proposed and not answered.</summary>
     public int InFlight { get; private set; }
@@ -37,12 +38,18 @@ internal sealed class ChorePace
         : isOfJob && _resumeAt > _retryAt ? _resumeAt
         : _retryAt;
 
-    public void Proposed() => (InFlight, _isQueued) = (InFlight + 1, true);
+    /// <param name="awaitsDisk">
+    /// Whether the node would refuse all commands if its snapshots fell much further behind. The job does not stop
+    /// altogether, because the next snapshot may need another entry to begin.
+    /// </param>
+    public void Proposed(bool awaitsDisk = false) =>
+        (InFlight, _isQueued, _awaitsDisk, _yields) = (InFlight + 1, true, awaitsDisk, _yields || awaitsDisk);
 
     /// <summary>The leader has computed a step between two times.</summary>
     public void Computed(TimeSpan began, TimeSpan ended)
     {
         var pause = _yields ? Math.Min((ended - began).Ticks * (TimesTheWork - 1), LongestPause.Ticks) : 0;
+        pause = Math.Max(pause, _awaitsDisk ? PauseForTheDisk.Ticks : 0);
         (_resumeAt, _isQueued, _yields) = (ended + TimeSpan.FromTicks(pause), false, false);
     }
 

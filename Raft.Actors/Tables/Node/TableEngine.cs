@@ -20,6 +20,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     private readonly UnappliedResults _unapplied = new();
     private readonly DeletedRuns _deleted = new();
     private readonly BlockedTimers _blocked = new();
+    private readonly ErasedSpace _erased = new();
     private readonly SharedIndexes[] _shared;
     private readonly Action<WrongEntry> _onWrongEntry;
     private volatile TableState _applied;
@@ -69,6 +70,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         Scrub = Disk.Scrub,
         Shrink = () => Disk.Rows.Shrink(),
         UnusedBytes = () => Disk.Rows.File?.UnusedBytes ?? 0,
+        ErasedAt = () => _erased.EndedAt,
         Measure = _ => Disk.Memory with { Changes = Disk.Memory.Changes + _unapplied.Bytes },
     };
 
@@ -221,12 +223,15 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                     store.Replace(row);
             }
 
+            if (result.Erased is { } range)
+                store.EraseUnread(range);
             store.Head.Position = context.Index;
             EffectId? ordered = result.Cause.Operator is null ? null : result.Cause.Effect;
             Show(next, ordered, changed);
         }
 
         _unapplied.Applied(context);
+        _erased.Applied(result, next);
         NoteIndexed(next, result);
         if (RowAudit.IsOrderedBy(result))
             AuditOrderedAt = context.Index;

@@ -171,11 +171,8 @@ internal sealed class TableWatch(
 
         if (!hasJob && !tables.HasChore(clockMs, mayGrow))
             return;
-
-        // The node would refuse all commands if its snapshots fell much further behind.
-        if (node.Applier.UncommittedBytes / 3 > node.Settings.SnapshotEveryBytes)
-            pace.Yield();
-        pace.Proposed();
+        pace.Proposed(awaitsDisk: node.Applier.UncommittedBytes / 3
+            > Math.Max(node.Settings.SnapshotEveryBytes, node.Settings.LeastWaitingBytes / 4));
 
         // Marked as forwarded, so that a node that has stepped down meanwhile refuses it.
         var chore = TableMessages.Request(mayGrow ? TableRequestKind.Chore : TableRequestKind.CleanUp);

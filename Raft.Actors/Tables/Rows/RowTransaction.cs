@@ -15,6 +15,9 @@ internal sealed class RowTransaction(
     /// <summary>Its own changes. Assign an earlier copy to undo the later ones.</summary>
     public RowChanges Changes { get; set; } = new();
 
+    /// <summary>The range that it erases, or null. No request reads there, so it need not hide any row.</summary>
+    public ErasedRange? Erased { get; set; }
+
     /// <summary>Writes or deletes a row.</summary>
     /// <param name="row">The row.</param>
     /// <param name="present">What has its key now, if the caller knows that. It saves a read.</param>

@@ -43,6 +43,9 @@ internal sealed record TableResult(
     // The bits of a row's kind. The older format has only the first.
     private const byte Deleted = 1, HasFormer = 2;
 
+    /// <summary>A part of a table or an index that is gone, or null. It needs the level of version 0.9.0.</summary>
+    public ErasedRange? Erased { get; init; }
+
     public CommandFailedException? Failure => Outcome == ResultOutcome.Committed ? null
         : new(TypedBytes.ReasonIn(Cause.Command) ?? "")
         {
@@ -80,6 +83,11 @@ internal sealed record TableResult(
         }
 
         if (!from.Complete)
+            result = result with
+            {
+                Erased = ErasedRange.Read(TableHead.Layout.Tables[from.UpTo(TableHead.Entries.Number)], ref from),
+            };
+        if (!from.Complete)
             throw new InvalidDataException("its result is damaged");
         return result.Previous == previous ? result : throw new InvalidDataException(
             $"it builds on the result at {result.Previous}, and this node's last one is at {previous}. An entry was "
@@ -100,6 +108,7 @@ internal sealed record TableResult(
                 row.Former.WriteTo(to);
         }
 
+        Erased?.WriteTo(to.Byte(Erased.Table.Number));
         return to.Written;
     }
 

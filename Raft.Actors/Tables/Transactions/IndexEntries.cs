@@ -45,6 +45,13 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         where values is { Bytes: not null, HasNull: false }
         select (one.Index, values.Bytes);
 
+    /// <summary>The entries that a form of the row has in one index of its table.</summary>
+    public IEnumerable<Row> In(long indexId, JsonElement complete)
+    {
+        var (index, columns) = Array.Find(table.Indexes, one => one.Index.Id == indexId);
+        return ValuesOf(complete, index, columns).Bytes is { } values ? [EntryOf(values)] : [];
+    }
+
     /// <summary>
     /// Follows a change of the row in all indexes, also in those that are being built. A complete index has the entry
     /// for the old values and none for the new ones, so the leader need not look for them.

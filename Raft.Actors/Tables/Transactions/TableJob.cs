@@ -64,6 +64,9 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     /// <summary>Whether it is a migration that <see cref="UnfinishedFills"/> holds back.</summary>
     public bool AwaitsFill => Kind == JobKind.Copy && RetryMs == Never;
 
+    /// <summary>Whether it erases a whole table or index.</summary>
+    public bool IsErasure => Kind is JobKind.EraseTable or JobKind.EraseIndex;
+
     public bool Grows => Kind == JobKind.Build || Phase is MigrationPhase.Copying or MigrationPhase.Activated;
 
     /// <summary>The phase of a copy, and otherwise null.</summary>
@@ -105,7 +108,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
             };
             var mark = from.Byte();
             return job.Kind == JobKind.Copy
-                ? job with { Phase = (MigrationPhase)mark, Place = from.Flag() ? CopyPlace.Read(ref from) : null }
+                ? job with { Phase = (MigrationPhase)mark, Place = CopyPlace.Read(ref from) }
                 : job with { KeepsDuplicates = mark == DuplicatesMark };
         });
     }
@@ -117,8 +120,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
                 .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)
                 .Byte(job.KeepsDuplicates ? DuplicatesMark : (byte)(job.Phase ?? 0));
             if (job.Kind == JobKind.Copy)
-                to.Flag(job.Place is not null);
-            job.Place?.WriteTo(to);
+                CopyPlace.Write(to, job.Place);
         })
         .Written;
 

@@ -99,5 +99,5 @@ internal sealed class ResultDraft(
     }
 
     private TableResult Result(MachineEntry cause, ResultOutcome outcome, ReadOnlyMemory<byte> reply) =>
-        new(cause, tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All]);
+        new(cause, tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All]) { Erased = tables.Rows.Erased };
 }

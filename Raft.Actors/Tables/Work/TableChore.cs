@@ -15,6 +15,8 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
     private const long RetryMs = 10_000;
 
+    private MigrationCopy? _copy;
+
     /// <summary>A step ends when it has written this much. One more row and the jobs must still fit.</summary>
     private int StepBytes => Math.Min(MaxBytes, tables.MaxResultBytes / 4);
 
@@ -60,14 +62,18 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
     private void Advance(TableJob job)
     {
-        var (next, hasEnded) = Step(job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job);
-        if (!hasEnded)
+        var begun = job.IsStuck ? job with { RetryMs = 0, Problems = [] } : job;
+        _copy = job.Kind == JobKind.Copy ? new(release, tables, job) : null;
+        var (next, hasEnded) = job.IsErasure && tables.HasSafeDefaults ? Erase(begun) : Step(begun);
+        if (_copy is { HasChangedKeptIndex: true })
+            _copy.Restart();
+        else if (!hasEnded)
             tables.SetJob(job, next);
-        else if (job.Kind != JobKind.Copy)
+        else if (_copy is null)
             tables.SetJob(job, next.Problems.IsEmpty ? null : next with { RetryMs = TableJob.Never });
         else
         {
-            new MigrationCopy(release, tables, job).Advance(next);
+            _copy.Advance(next);
             NoteCompleteVersion(tables);
         }
     }
@@ -114,6 +120,32 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         TableJob Progress() => job with { Cursor = cursor, RowsDone = job.RowsDone + done };
     }
 
+    /// <summary>
+    /// Erases the next rows as one range. The leader reads them only for their sum, which the state's hash must lose.
+    /// The ranges of all steps between two snapshots are one deletion.
+    /// </summary>
+    private (TableJob Next, bool HasEnded) Erase(TableJob job)
+    {
+        var (stored, prefix, _) = PlanOf(job);
+        var (done, sum, cursor, hasEnded) = (0, default(RowSum), job.Cursor, true);
+        foreach (var row in tables.Rows.WithPrefix(stored, prefix, job.Cursor))
+        {
+            if (done == tables.RowsOfAChore || (done > 0 && IsFull(sum.Bytes)))
+            {
+                hasEnded = false;
+                break;
+            }
+
+            (done, sum, cursor) = (done + 1, sum + row.Sum, row.Name);
+        }
+
+        if (done > 0 || hasEnded)
+            tables.Rows.Erased = new(stored, After(job.Cursor), hasEnded ? KeyBytes.After(prefix) : After(cursor), sum);
+        return (job with { Cursor = cursor, RowsDone = job.RowsDone + done }, hasEnded);
+
+        byte[] After(ReadOnlyMemory<byte> name) => name.IsEmpty ? prefix : [.. name.Span, 0];
+    }
+
     private bool IsFull(long readBytes) =>
         tables.Rows.Changes.Bytes > StepBytes || readBytes > MaxReadBytes || tables.IsStepOver?.Invoke() == true;
 
@@ -121,7 +153,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     private (RowTable Stored, byte[] Prefix, Func<Row, string?> Handle) PlanOf(TableJob job)
     {
         var stored = job.Kind == JobKind.EraseIndex ? TableHead.Entries : TableHead.Data;
-        var copy = job.Kind == JobKind.Copy ? new MigrationCopy(release, tables, job).Copier() : null;
+        var copy = _copy?.Copier();
         if (job.Kind != JobKind.Build)
             return (stored, KeyBytes.PrefixOf(job.Id), Change);
         var table = tables.Binding[tables.Catalog.Indexes.First(one => one.Id == job.Id).Table];

@@ -24,6 +24,7 @@ internal sealed class UnusedSpace(
     private readonly ShrinkPace _shrink = new();
     private List<ICaller> _callers = [];
     private long? _after;                       // the entry that the snapshot must have
+    private long _erasedAt;
 
     /// <summary>Whether space is to be returned, and a snapshot must come first.</summary>
     public bool NeedsSnapshot => _after > kept.Index && (_callers.Count > 0
@@ -35,8 +36,9 @@ internal sealed class UnusedSpace(
     /// <summary>Looks at the size of the state, at the start and after each entry.</summary>
     public void Measure()
     {
-        if (_shrink.HasShrunk(node.Applier.StateBytes))
-            _after = node.Applier.AppliedIndex;
+        var erasedAt = node.Abilities.ErasedAt();
+        if (_shrink.HasShrunk(node.Applier.StateBytes) || erasedAt != _erasedAt)
+            (_after, _erasedAt) = (node.Applier.AppliedIndex, erasedAt);
     }
 
     /// <summary>Adds a caller that waits until the files have only the state that is applied now.</summary>

@@ -169,7 +169,7 @@ public sealed class FastStartSpecs : IDisposable
         var head = new THead { Rows = rows.Aggregate(default(RowSum), (sum, row) => sum + row.Sum) };
         file.VerifyAtStart();
         if (position > 0)
-            file.Commit(position - 1, position, head, rows);
+            file.Commit(new(position - 1, head, rows), position);
         using var reader = file.OpenReader();
         return [.. reader.From(rows[0], Row.Forward).Select(row => row.Value.Span[0]).Distinct()];
     }

@@ -20,6 +20,7 @@ public sealed class MigrationSimulationSpecs
         [
             "cannot hold", "cannot be read", "cannot be searched", "refuses requests", "a backup from before a copy",
             "a backup from during a copy", "a backup from after the last switch", "Copying", "Ready",
+            "a kept index", "an erased range",
         ];
         string[] rare =
             ["the same values", "Failed", "an abandoned copy", "a backup from between two migrations"];

@@ -256,11 +256,16 @@ internal sealed class SimulatedMigrations(
         {
             var jobs = TableJob.ReadAll(row.Value);
             seen?.UnionWith(jobs.Select(job => job.Phase is { } phase ? $"{phase}" : job.Subject));
+            if (jobs.Any(job => job is { Phase: MigrationPhase.Ready, Place.Kept.IsEmpty: false }))
+                seen?.Add("a kept index");
             isCopying = jobs.Any(job => job.Phase is MigrationPhase.Copying or MigrationPhase.Ready);
         }
 
-        // A copy is short, so backups at random times would seldom meet one.
-        if (_random.Next(isCopying ? 12 : 150) == 0)
+        if (result.Erased is not null)
+            seen?.Add("an erased range");
+
+        // A copy and an erasure are short, so backups at random times would seldom meet one.
+        if (_random.Next(isCopying || result.Erased is not null ? 12 : 150) == 0)
         {
             var node = _random.Next(3) > 0 && _cluster.Leader is { } leader ? leader : AnyNode();
             _cluster.After(TimeSpan.Zero, () => TakeBackup(node));

@@ -47,6 +47,16 @@ public sealed class ChorePaceSpecs
     }
 
     [Fact]
+    public void A_job_almost_stops_while_the_snapshots_are_far_behind()
+    {
+        _pace.Proposed(awaitsDisk: true);
+        Assert.Equal(Ms(2), _pace.StepTime);
+        _pace.Computed(Ms(0), Ms(2));
+
+        Assert.Equal(102, NextAt);
+    }
+
+    [Fact]
     public void Receipts_are_removed_without_a_pause_and_by_one_step_at_a_time()
     {
         _pace.Yield();

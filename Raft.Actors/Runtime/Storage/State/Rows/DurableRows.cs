@@ -40,8 +40,7 @@ internal sealed class DurableRows<THead> : IDisposable
 
     public void Resume(Stream changes, long index) => _opener!.Resume(
         index,
-        fileAt => RowImage<THead>.Read(
-            changes, read => fileAt(read.Since).Commit(read.Since, index, read.Head, read.Rows)),
+        fileAt => RowImage<THead>.Read(changes, read => fileAt(read.Since).Commit(read, index)),
         file => Rows = new RowStore<THead>(file));
 
     public void Restore(Stream image, long index)
@@ -90,7 +89,7 @@ internal sealed class DurableRows<THead> : IDisposable
         {
             while (hasMore)
                 file.Load(NextStep());
-            file.Commit(0, index, image.Head, []);
+            file.Commit(image with { Rows = [] }, index);
         });
 
         IEnumerable<Row> NextStep()

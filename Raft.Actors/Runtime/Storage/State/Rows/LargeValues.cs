@@ -14,14 +14,16 @@ internal sealed class LargeValues(Database database, RowTable table) : IDisposab
     private Statement? _select, _insert, _delete;
     private bool? _hasAny;
 
+    public static string NameOf(RowTable table) => $"Large{table}";
+
     public static string SchemaOf(RowTable table) => !table.HasLargeValues ? ""
-        : $"CREATE TABLE IF NOT EXISTS Large{table} (number INTEGER, name BLOB, value BLOB NOT NULL, "
+        : $"CREATE TABLE IF NOT EXISTS {NameOf(table)} (number INTEGER, name BLOB, value BLOB NOT NULL, "
             + "UNIQUE (name, number)) STRICT;";
 
     /// <summary>Returns no bytes if the key has no large value.</summary>
     public byte[] Read(Row key)
     {
-        _select ??= database.Prepare($"SELECT value FROM Large{table} WHERE {table.KeyCondition}");
+        _select ??= database.Prepare($"SELECT value FROM {NameOf(table)} WHERE {table.KeyCondition}");
         try
         {
             return RowReader.BindKey(_select, key).Step() ? _select.Blob(0).ToArray() : [];
@@ -37,15 +39,15 @@ internal sealed class LargeValues(Database database, RowTable table) : IDisposab
     {
         if (!row.IsDeleted && row.Name.Length + row.Value.Length > MostBytesInPlace)
         {
-            _insert ??= database.Prepare($"INSERT OR REPLACE INTO Large{table} VALUES (?1, ?4, ?2)");
+            _insert ??= database.Prepare($"INSERT OR REPLACE INTO {NameOf(table)} VALUES (?1, ?4, ?2)");
             RowReader.BindKey(_insert.Bind(2, row.Value.Span), row).Execute();
             _hasAny = true;
             return true;
         }
 
-        if (_hasAny ??= database.Number($"SELECT EXISTS (SELECT 1 FROM Large{table})") == 1)
+        if (_hasAny ??= database.Number($"SELECT EXISTS (SELECT 1 FROM {NameOf(table)})") == 1)
         {
-            _delete ??= database.Prepare($"DELETE FROM Large{table} WHERE {table.KeyCondition}");
+            _delete ??= database.Prepare($"DELETE FROM {NameOf(table)} WHERE {table.KeyCondition}");
             RowReader.BindKey(_delete, row).Execute();
         }
 

@@ -59,6 +59,10 @@ internal sealed class Row
     public static Row Key(RowTable table, ReadOnlyMemory<byte> name = default, long number = 0) =>
         new(table, name, number);
 
+    /// <summary>What a row adds to the state, given the size of its name and its value.</summary>
+    public static RowSum SumOf(long bytes, long number, uint checksum) =>
+        new(bytes + Overhead, FieldHash.Empty.And(number).And(checksum).Value);
+
     /// <summary>The same row in the place of another, as a result or a layer has it.</summary>
     public Row Over(FormerRow former, bool isNew = false) =>
         former == Former && isNew == IsNew ? this : new(this) { Former = former, IsNew = isNew };
@@ -67,8 +71,7 @@ internal sealed class Row
     public Row CopyKey() => new(Table, Name.ToArray(), Number);
 
     /// <summary>What another row with its key adds to the state.</summary>
-    public RowSum SumWith(int valueBytes, uint checksum) =>
-        new(Name.Length + valueBytes + Overhead, FieldHash.Empty.And(Number).And(checksum).Value);
+    public RowSum SumWith(int valueBytes, uint checksum) => SumOf(Name.Length + valueBytes, Number, checksum);
 
     /// <summary>Whether it is from one key up to, and not including, another.</summary>
     public bool IsBetween(Row low, Row high) => Order.Compare(this, low) >= 0 && Order.Compare(this, high) < 0;

@@ -49,13 +49,14 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     public void VerifyAtStart() => file.VerifyAtStart(Verify);
 
     /// <inheritdoc cref="StateFile.Load"/>
-    public void Load(IEnumerable<Row> rows) => file.Load(() => Write(rows));
+    public void Load(IEnumerable<Row> rows) => file.Load(() => Write(rows, []));
 
     /// <summary>Writes changes atomically and durably. After a failure the same call can be repeated.</summary>
     /// <returns>The head that the file has got: see <see cref="RowWriter.Correction"/>.</returns>
-    public THead Commit(long since, long position, THead head, IEnumerable<Row> rows)
+    public THead Commit(RowImage<THead> changes, long position)
     {
-        file.Commit(since, position, () => _correction = Write(rows), writer =>
+        var head = changes.Head;
+        file.Commit(changes.Since, position, () => _correction = Write(changes.Rows, changes.Erased), writer =>
         {
             writer.Write7BitEncodedInt64(position);
             head.CorrectedBy(_correction).WriteTo(writer);
@@ -70,11 +71,13 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     public void Dispose() => file.Dispose();
 
     /// <summary>Returns the <see cref="RowWriter.Correction"/>.</summary>
-    private RowSum Write(IEnumerable<Row> rows)
+    private RowSum Write(IEnumerable<Row> rows, IEnumerable<ErasedRange> erased)
     {
         using var writer = new RowWriter(file.Writer, THead.Layout, OpenReader);
         foreach (var row in rows)
             writer.Write(row);
+        foreach (var range in erased)
+            writer.Erase(range);
         return writer.Correction;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Raft.Actors.Machines;
 
@@ -10,8 +11,11 @@ namespace Raft.Actors.Storage.State;
 internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> Rows) : IMachineImage
     where THead : struct, IRowHead<THead>
 {
-    private const byte Deleted = 0x80, HasFormer = 0x40, End = 0xFF;
+    private const byte Deleted = 0x80, HasFormer = 0x40, Range = 0x20, End = 0xFF;
     private const int BufferBytes = 32 << 10;
+
+    /// <summary>The ranges that changes erase. They come before the rows.</summary>
+    public ImmutableArray<ErasedRange> Erased { get; init; } = [];
 
     /// <exception cref="InvalidDataException">The bytes are not such an image. The rows can throw it too.</exception>
     public static void Read(Stream source, Action<RowImage<THead>> use)
@@ -20,7 +24,14 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         {
             using var reader = new BinaryReader(new BufferedStream(source, BufferBytes), Encoding.UTF8, true);
             var (head, since) = (THead.Read(reader), reader.Read7BitEncodedInt64());
-            use(new RowImage<THead>(since, head, RowsIn(reader, since == 0 ? head.Rows : null)));
+            var (kind, erased) = (reader.ReadByte(), ImmutableArray<ErasedRange>.Empty);
+            for (; since != 0 && (kind & (Deleted | Range)) == Range; kind = reader.ReadByte())
+            {
+                var range = new CompactReader(Blob(reader));
+                erased = erased.Add(ErasedRange.Read(TableOf(kind & ~Range), ref range));
+            }
+
+            use(new(since, head, RowsIn(reader, kind, since == 0 ? head.Rows : null)) { Erased = erased });
         }
         catch (Exception broken) when (broken is EndOfStreamException or FormatException)
         {
@@ -33,6 +44,8 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         using (var writer = new BinaryWriter(target, Encoding.UTF8, leaveOpen: true))
             Head.WriteTo(writer);
         var bytes = new CompactWriter().Number(Since);
+        foreach (var range in Erased)
+            bytes.Byte((byte)(range.Table.Number | Range)).Blob(range.WriteTo(new()).Written.Span);
         foreach (var row in Rows)
         {
             // After a crash, the commit of these changes must still be able to check what they replace.
@@ -50,14 +63,12 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         target.Write(bytes.Byte(End).Written.Span);
     }
 
-    private static IEnumerable<Row> RowsIn(BinaryReader reader, RowSum? whole)
+    private static IEnumerable<Row> RowsIn(BinaryReader reader, byte kind, RowSum? whole)
     {
         var sum = default(RowSum);
-        while (reader.ReadByte() is not End and var kind)
+        for (; kind != End; kind = reader.ReadByte())
         {
-            var table = (kind & ~(Deleted | HasFormer)) is var place && place < THead.Layout.Tables.Count
-                ? THead.Layout.Tables[place]
-                : throw new FormatException("unknown table");
+            var table = TableOf(kind & ~(Deleted | HasFormer));
             var (name, number, value) = (Blob(reader), reader.Read7BitEncodedInt64(), Blob(reader));
             var row = kind >= Deleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
             if ((kind & HasFormer) != 0)
@@ -69,6 +80,9 @@ internal sealed record RowImage<THead>(long Since, THead Head, IEnumerable<Row> 
         if (sum != (whole ?? sum) || reader.BaseStream.ReadByte() >= 0)
             throw new FormatException("other rows than the head counts");
     }
+
+    private static RowTable TableOf(int number) =>
+        number < THead.Layout.Tables.Count ? THead.Layout.Tables[number] : throw new FormatException("unknown table");
 
     private static byte[] Blob(BinaryReader reader)
     {

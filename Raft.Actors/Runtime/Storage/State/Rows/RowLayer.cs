@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Raft.Actors.Storage.State;
 
 /// <summary>The rows that have changed since a commit, in memory.</summary>
@@ -12,10 +14,13 @@ internal sealed class RowLayer
         _tables = [.. layout.Tables.Select(_ => new RowTree())];
 
     private RowLayer(RowLayer other) =>
-        (_tables, Bytes) = (Array.ConvertAll(other._tables, rows => rows.Copy()), other.Bytes);
+        (_tables, Bytes, Erased) = (Array.ConvertAll(other._tables, rows => rows.Copy()), other.Bytes, other.Erased);
 
     /// <summary>The memory of the rows.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The ranges that hide its own rows, and those below it.</summary>
+    public ImmutableArray<ErasedRange> Erased { get; private set; } = [];
 
     /// <summary>All rows in order, also the deleted ones.</summary>
     public IEnumerable<Row> All => _tables.SelectMany(rows => rows.All);
@@ -68,6 +73,21 @@ internal sealed class RowLayer
         else
             Bytes += BytesOf(row);
         return old;
+    }
+
+    public void Erase(ErasedRange range) => Erased = Erased is [.., var last] && last.Join(range) is { } both
+        ? Erased.SetItem(Erased.Length - 1, both)
+        : Erased.Add(range);
+
+    public bool HasErased(Row key)
+    {
+        foreach (var range in Erased)
+        {
+            if (range.Has(key))
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>A row of this layer has turned out to hide one below it.</summary>

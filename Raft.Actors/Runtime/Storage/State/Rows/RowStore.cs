@@ -43,7 +43,8 @@ internal sealed class RowStore<THead> : IDisposable
     /// <summary>The head of the last commit. Hold <see cref="Gate"/> to read more than one field.</summary>
     public THead HeadOnDisk { get; private set; }
 
-    public long UncommittedBytes => _recent.Bytes;
+    /// <summary>What the next commit has to write or to erase.</summary>
+    public long UncommittedBytes => _recent.Bytes + _recent.Erased.Sum(range => range.Sum.Bytes);
 
     /// <summary>The memory of all changes, also of those that are being committed.</summary>
     public long MemoryBytes => _recent.Bytes + (_captured?.Bytes ?? 0);
@@ -60,12 +61,7 @@ internal sealed class RowStore<THead> : IDisposable
     {
         var old = View.Find(row);
         if (row.Former.IsKnown && row.Former != FormerRow.Of(old))
-        {
-            // The lines below count the row that was there. The head must end as if a commit had found that out.
-            var correction = row.Former.SumAt(row) - (old?.Sum ?? default);
-            _head = _head.CorrectedBy(correction) with { Rows = _head.Rows };
-        }
-
+            NoteWrongClaim(row.Former.SumAt(row) - (old?.Sum ?? default));
         if (!row.IsDeleted)
             Put(row.Over(default), old);
         else if (old is not null)
@@ -106,6 +102,29 @@ internal sealed class RowStore<THead> : IDisposable
         _head.Rows -= sum;
         foreach (var key in keys)
             _recent.Put(key, isNew: false);
+    }
+
+    /// <summary>Deletes the rows of a range one by one. That takes a read of each.</summary>
+    public void Erase(ErasedRange range)
+    {
+        var rows = View.Merged(Row.Key(range.Table, range.Low), Row.Forward).TakeWhile(range.Has)
+            .Where(row => !row.IsDeleted).ToList();
+        var sum = rows.Aggregate(default(RowSum), (all, row) => all + row.Sum);
+        NoteWrongClaim(range.Sum - sum);
+        Remove(rows.Select(row => row.CopyKey()), sum);
+    }
+
+    /// <summary>Deletes a range without a read. The next commit checks its sum.</summary>
+    public void EraseUnread(ErasedRange range)
+    {
+        if (_reader is null)
+        {
+            Erase(range);                       // there may never be a commit
+            return;
+        }
+
+        _head.Rows -= range.Sum;
+        _recent.Erase(range);
     }
 
     /// <summary>
@@ -156,7 +175,8 @@ internal sealed class RowStore<THead> : IDisposable
         lock (Gate)
         {
             (_captured, _recent) = (_recent.Copy(), new RowLayer(THead.Layout));
-            return new Changes(this, new RowImage<THead>(File?.Position ?? 0, _head, _captured.All), index, folder);
+            var changes = new RowImage<THead>(File?.Position ?? 0, _head, _captured.All) { Erased = _captured.Erased };
+            return new Changes(this, changes, index, folder);
         }
     }
 
@@ -181,7 +201,7 @@ internal sealed class RowStore<THead> : IDisposable
     private void Commit(RowImage<THead> changes, long index, StateFolder<RowFile<THead>> folder)
     {
         KeepView(false);
-        var head = (File ??= folder.Create()).Commit(changes.Since, index, changes.Head, changes.Rows);
+        var head = (File ??= folder.Create()).Commit(changes, index);
         var reader = _reader ?? File.OpenReader();
         lock (Gate)
         {
@@ -191,6 +211,9 @@ internal sealed class RowStore<THead> : IDisposable
 
         KeepView(true);
     }
+
+    /// <summary>The caller counts the real rows. The head must end as if a commit had found them.</summary>
+    private void NoteWrongClaim(RowSum correction) => _head = _head.CorrectedBy(correction) with { Rows = _head.Rows };
 
     /// <summary>If the layer has the former row, no commit will meet that, so the sum is corrected here.</summary>
     private void PutInto(RowLayer layer, Row row, bool isNew)
@@ -220,6 +243,8 @@ internal sealed class RowStore<THead> : IDisposable
             var both = _captured!.Copy();
             foreach (var later in _recent.All)
                 PutInto(both, later, later.IsNew);
+            foreach (var range in _recent.Erased)
+                both.Erase(range);
             (_recent, _captured) = (both, null);
         }
     }

@@ -11,7 +11,9 @@ internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowL
     public Row? Find(RowTable table, ReadOnlyMemory<byte> name, long number = 0) => Find(Row.Key(table, name, number));
 
     public Row? Find(Row key) =>
-        (Recent.Find(key) ?? Captured?.Find(key) ?? Disk?.Find(key)) is { IsDeleted: false } row ? row : null;
+        (Recent.Find(key) ?? Captured?.Find(key) ?? Disk?.Find(key)) is { IsDeleted: false } row && !IsErased(row)
+            ? row
+            : null;
 
     /// <summary>The row that another one refers to.</summary>
     /// <exception cref="InvalidDataException">It is missing, so the file is damaged.</exception>
@@ -47,15 +49,25 @@ internal readonly record struct RowView<THead>(THead Head, RowLayer Recent, RowL
     }
 
     /// <summary>The rows of a table from a key on, also the deleted ones.</summary>
-    public IEnumerable<Row> Merged(Row key, int direction) => Disk is null
-        ? InMemory(key, direction)
-        : RowLayer.Over(InMemory(key, direction), Disk.From(key, direction), direction);
+    public IEnumerable<Row> Merged(Row key, int direction)
+    {
+        var (view, rows) = (this, Disk is null
+            ? InMemory(key, direction)
+            : RowLayer.Over(InMemory(key, direction), Disk.From(key, direction), direction));
 
-    /// <summary>The same without the disk.</summary>
+        // Erased rows appear as deleted ones. Otherwise a scan that ends before a range would pass all of it.
+        return Recent.Erased.IsEmpty && Captured?.Erased.IsEmpty != false
+            ? rows
+            : rows.Select(row => view.IsErased(row) ? Row.Key(row.Table, row.Name, row.Number) : row);
+    }
+
+    /// <summary>The same without the disk and the erased ranges.</summary>
     public IEnumerable<Row> InMemory(Row key, int direction) => Captured is null
         ? Recent.From(key, direction)
         : RowLayer.Over(Recent.From(key, direction), Captured.From(key, direction), direction);
 
     public InvalidDataException DamageOf(string problem) =>
         Disk?.Database.DamageOf(problem) ?? new InvalidDataException($"The rows in memory are damaged: {problem}");
+
+    private bool IsErased(Row key) => Recent.HasErased(key) || Captured?.HasErased(key) == true;
 }

@@ -45,6 +45,27 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
         Run(row.IsDeleted ? Change.Delete : Change.Put, row, value);
     }
 
+    /// <summary>Deletes a range, and compares the sum of its rows with that of the leader.</summary>
+    public void Erase(ErasedRange range)
+    {
+        var (table, found) = (range.Table, default(RowSum));
+        using (var rows = InRange($"SELECT length(name) + length(value), number, checksum FROM {table}", range))
+        {
+            while (rows.Step())
+                found += Row.SumOf(rows.Number(0), rows.Number(1), (uint)rows.Number(2));
+        }
+
+        Delete(table.Name, range);
+        if (table.HasLargeValues)
+        {
+            using (var large = InRange($"SELECT sum(length(value)) FROM {LargeValues.NameOf(table)}", range))
+                found += new RowSum(large.Step() ? large.Number(0) : 0, 0);
+            Delete(LargeValues.NameOf(table), range);
+        }
+
+        Correction += range.Sum - found;
+    }
+
     public void Dispose()
     {
         foreach (var statement in _statements)
@@ -65,6 +86,15 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
             Change.PutKnown => $"UPDATE OR IGNORE {table} SET value = ?2, checksum = ?3 {known}",
             _ => $"DELETE FROM {table} {known}",
         };
+    }
+
+    private Statement InRange(string sql, ErasedRange range) =>
+        database.Prepare($"{sql} WHERE name >= ?1 AND name < ?2").Bind(1, range.Low.Span).Bind(2, range.High.Span);
+
+    private void Delete(string table, ErasedRange range)
+    {
+        using var delete = InRange($"DELETE FROM {table}", range);
+        delete.Execute();
     }
 
     private void Run(Change change, Row row, ReadOnlySpan<byte> value)

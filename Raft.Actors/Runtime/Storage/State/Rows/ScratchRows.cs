@@ -44,6 +44,13 @@ internal sealed class ScratchRows<THead> : IDisposable
     /// <inheritdoc cref="RowStore{THead}.Replace"/>
     public Row? Put(Row row) => _rows.Rows.Replace(row);
 
+    /// <inheritdoc cref="RowStore{THead}.Erase"/>
+    public void Erase(ErasedRange range)
+    {
+        _rows.Rows.Erase(range);
+        Spill();
+    }
+
     /// <summary>Frees the memory if there are enough changes.</summary>
     public void Spill()
     {
