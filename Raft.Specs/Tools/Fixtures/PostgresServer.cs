@@ -18,6 +18,9 @@ internal sealed class PostgresServer : IAsyncDisposable
         .Concat(Directory.Exists(OfDebian) ? Directory.GetDirectories(OfDebian).Select(one => $"{one}/bin") : [])
         .FirstOrDefault(folder => File.Exists($"{folder}/initdb") && File.Exists($"{folder}/createdb"));
 
+    /// <summary>More arguments for it and for its standbys.</summary>
+    public string[] Options { get; init; } = [];
+
     /// <summary>Its main process, and those of its standbys.</summary>
     public int[] ProcessIds => [_process!.Id, .. _standbys.SelectMany(one => one.ProcessIds)];
 
@@ -33,7 +36,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     {
         while (_standbys.Count < count)
         {
-            _standbys.Add(new());
+            _standbys.Add(new() { Options = Options });
             await _standbys[^1].Start("pg_basebackup", "-h", "127.0.0.1", "-p", $"{_port}", "-R", "-c", "fast");
         }
 
@@ -54,7 +57,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         await Tool.Run(_folder, "chmod", "700", _folder);
         _process = HostProcess.StartFile(
             "env",
-            [.. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder]);
+            [
+                .. AsOwner, $"{Programs}/postgres", "-D", _folder, "-h", "127.0.0.1", "-p", $"{_port}", "-k", _folder,
+                .. Options,
+            ]);
         await Wait.Until(
             "PostgreSQL accepts connections", async () => (await Client("pg_isready")).Code == 0, () => _process.Error);
     }

@@ -90,6 +90,14 @@ internal static class Measurements
             var released = verb.Flag("--released", "Also beside the last release");
             return line => BesidePostgres.Run(parts(line), rounds(line), alone(line), released(line));
         }),
+        With("bulk", "Read, copy and change many rows, beside PostgreSQL and the last release.", verb =>
+        {
+            var parts = verb.Words("PART", "Which jobs to run", BulkJobs.Parts);
+            var rows = verb.Number("--rows", "N", "The larger of two sizes", 25_000, 50_000_000, usual: 500_000);
+            var rounds = verb.Number("--rounds", "N", "How often each job runs", 1, 100, usual: 1);
+            var alone = verb.Flag("--alone", "Without the other sides, for a profile");
+            return line => BulkJobs.Run(parts(line), rows(line), rounds(line), alone(line));
+        }),
         With("large-tables", "Restart, back up, export and replicate tables that exceed the memory.", verb =>
         {
             var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);

@@ -67,22 +67,7 @@ internal sealed class BesidePostgres : IAsyncDisposable
 
     private static async Task Start(TableProcesses tables, ProductBuild build)
     {
-        var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "Tables");
-        string[] files =
-        [
-            "ReservationService.cs", "Reservations.cs", "TimedCalls.cs",
-            "../../../../Raft.Host/Bench/LatencyHistogram.cs",
-        ];
-        tables.Program = build.Compile(
-            Path.Combine(tables.Folder, "program"), nameof(ReservationService),
-            [
-                .. files.Select(file => File.ReadAllText(Path.Combine(source, file))),
-                $"return await {typeof(ReservationService).FullName}.Run(args[0]);",
-            ]);
-        // The settings of .NET are those of PostgreSQL's callers, and not the tuning of the raft program.
-        File.Copy(
-            Path.ChangeExtension(typeof(BesidePostgres).Assembly.Location, "runtimeconfig.json"),
-            Path.ChangeExtension(tables.Program, "runtimeconfig.json"), overwrite: true);
+        tables.Compile(build, typeof(ReservationService));
         await tables.Bootstrap();
         await tables.AtLeader<bool>("stock");
     }

@@ -7,6 +7,9 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
 {
     private const double TicksPerSecond = 100;
 
+    /// <summary>How long the processes must be idle to count as quiet.</summary>
+    public static TimeSpan Look => TimeSpan.FromMilliseconds(300);
+
     /// <summary>The machine, because ratios to other systems depend on it.</summary>
     public static string Processor =>
         $"{Environment.ProcessorCount} cores of " + (File.ReadLines("/proc/cpuinfo")
@@ -19,7 +22,7 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long WrittenByte
         var last = Of(processes);
         for (var look = 0; look < 100; look++)
         {
-            await Task.Delay(300);
+            await Task.Delay(Look);
             (var before, last) = (last, Of(processes));
             if (last.CpuSeconds - before.CpuSeconds < 0.06)
                 break;

@@ -33,6 +33,7 @@ internal static class ReservationService
         builder.Logging.AddSimpleConsole(console => (console.SingleLine, console.TimestampFormat) = (true, "HH:mm:ss "))
             .AddFilter("Microsoft", LogLevel.Warning);
         builder.Services.AddRaftGroup<TMachine>(Group, builder.Configuration.GetSection("raft"));
+        builder.Services.AddAuthorizationBuilder().AddPolicy("anyone", policy => policy.RequireAssertion(_ => true));
         await using var app = builder.Build();
         var shop = app.Services.GetRequiredService<IRaftClient<TMachine>>();
 
@@ -53,7 +54,7 @@ internal static class ReservationService
                 JitInfo.GetCompilationTime().TotalSeconds, GC.GetTotalAllocatedBytes());
         });
         map(app, shop);
-        app.MapRaft("/raft").AllowAnonymous();
+        app.MapRaft("/raft").RequireAuthorization("anyone").AllowCorrections("anyone");
         await app.StartAsync();
         await Task.Run(Console.In.ReadToEnd);
         await app.StopAsync();

@@ -13,7 +13,7 @@ internal sealed class ReservationsAndItems : Reservations
 
     public ReservationsAndItems(IConfiguration settings)
     {
-        if (settings.GetValue<bool>("migrates"))
+        if (settings.GetValue<int>("release") == 2)
             Migrate(
                 2, Items((owner, due) => new DecimalItem(owner, due, Text)),
                 (Item old) => new DecimalItem(old.Owner, old.Due, old.Text),

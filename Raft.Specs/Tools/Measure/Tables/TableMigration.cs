@@ -46,7 +46,7 @@ internal sealed class TableMigration(Action<string> say) : IAsyncDisposable
     {
         var usual = await Warm();
         say($"  the old release: {usual}");
-        _nodes.Migrates = true;
+        _nodes.Release = 2;
         foreach (var node in (int[])[0, 1, 2])
         {
             await _nodes.Kill(node);

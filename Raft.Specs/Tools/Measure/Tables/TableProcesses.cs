@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Raft.Specs.Tools.Fixtures;
+using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Tools.Measure;
 
@@ -17,11 +18,17 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     public SortedDictionary<int, HostProcess> Running { get; } = [];
 
-    /// <summary>Whether the next processes get the release with a migration.</summary>
-    public bool Migrates { get; set; }
+    /// <summary>The release of the state machine that the next processes get.</summary>
+    public int Release { get; set; } = 1;
+
+    /// <summary>The Raft.Host.dll for <see cref="Operate"/>, or null for the tested program.</summary>
+    public string? Operator { get; init; }
+
+    /// <summary>Delays the network between the nodes, which can then start only once; or null.</summary>
+    public Placement? Distance { get; init; }
 
     /// <summary>A compiled <see cref="ReservationService"/> to run instead, or null.</summary>
-    public string? Program { get; set; }
+    public string? Program { get; private set; }
 
     /// <summary>More HOCON for the next processes.</summary>
     public string Hocon { get; set; } = "";
@@ -30,19 +37,45 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     public string AddressOf(int node) => $"127.0.0.1:{_peers[node]}";
 
+    /// <summary>Sets <see cref="Program"/>.</summary>
+    /// <param name="build">The library.</param>
+    /// <param name="main">The class whose method <c>Run</c> takes the settings.</param>
+    /// <param name="more">The source files that it needs beside those of <see cref="ReservationService"/>.</param>
+    public void Compile(ProductBuild build, Type main, params string[] more)
+    {
+        var source = Path.Combine(Repository.Root, "Raft.Specs", "Tools", "Measure", "Tables");
+        string[] files =
+        [
+            "ReservationService.cs", "Reservations.cs", "TimedCalls.cs",
+            "../../../../Raft.Host/Bench/LatencyHistogram.cs", .. more,
+        ];
+        Program = build.Compile(
+            Path.Combine(Folder, "program"), main.Name,
+            [
+                .. files.Select(file => File.ReadAllText(Path.Combine(source, file))),
+                $"return await {main.FullName}.Run(args[0]);",
+            ]);
+        // The settings of .NET are those of PostgreSQL's callers, and not the tuning of the raft program.
+        File.Copy(
+            Path.ChangeExtension(typeof(TableProcesses).Assembly.Location, "runtimeconfig.json"),
+            Path.ChangeExtension(Program, "runtimeconfig.json"), overwrite: true);
+    }
+
     public Task Start(int node)
     {
         File.WriteAllText($"{DataOf(node)}.json", JsonSerializer.Serialize(new
         {
             urls = UrlOf(node),
-            migrates = Migrates,
+            release = Release,
             raft = new
             {
                 node = $"n{node}",
                 members = Enumerable.Range(0, founders).Union([node]).ToDictionary(one => $"n{one}", AddressOf),
                 dataFolder = DataOf(node),
                 founders = "none",
-                hocon = Hocon,
+                hocon = Distance is null ? Hocon
+                    : $"{Hocon}\nakka.remote.dot-netty.tcp {{ port = {Distance.Relay(_peers[node])}, "
+                        + $"public-port = {_peers[node]} }}",
             },
         }));
 
@@ -59,7 +92,7 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
     public async Task Bootstrap()
     {
         await Task.WhenAll(Enumerable.Range(0, founders).Select(Start));
-        await Run("bootstrap");
+        await Run(null, "bootstrap");
         await Responds(0, "ready");
     }
 
@@ -76,6 +109,12 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
 
     public async Task<T> Get<T>(int node, string path) => (await _client.GetFromJsonAsync<T>($"{UrlOf(node)}/{path}"))!;
 
+    public async Task Post(int node, string path)
+    {
+        using var answer = await _client.PostAsync($"{UrlOf(node)}/{path}", null);
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
     public Task<ReservationService.Facts[]> Facts() =>
         Task.WhenAll(Running.Keys.Select(node => Get<ReservationService.Facts>(node, "facts")));
 
@@ -85,7 +124,8 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
         await Get<T>(Math.Max(0, Array.FindIndex(await Facts(), node => node.Leads == isLeader)), path);
 
     /// <summary>Runs a command of the program <c>raft</c> on the group.</summary>
-    public Task Operate(params string[] arguments) => Run([.. arguments, "--group", ReservationService.Group]);
+    public Task Operate(params string[] arguments) =>
+        Run(Operator, [.. arguments, "--group", ReservationService.Group]);
 
     public async ValueTask DisposeAsync()
     {
@@ -95,9 +135,10 @@ internal sealed class TableProcesses(int founders, long memoryBytes = 0) : IAsyn
         Folder.Dispose();
     }
 
-    private async Task Run(params string[] arguments)
+    private async Task Run(string? program, params string[] arguments)
     {
-        await using var raft = HostProcess.Start([.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "30m"]);
+        string[] all = [.. arguments, "--nodes", $"{UrlOf(0)}/raft", "--timeout", "30m"];
+        await using var raft = program is null ? HostProcess.Start(all) : HostProcess.StartVersion(program, all);
         Assert.True(await raft.Exit(_client.Timeout) == 0, $"raft {arguments[0]}: {raft.Output}{raft.Error}");
     }
 
