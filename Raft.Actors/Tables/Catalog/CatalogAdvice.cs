@@ -109,8 +109,8 @@ internal static class CatalogAdvice
             + "record the property, and pass it on in your functions.",
         Reused(var path) =>
             "was removed, and this release has it again, so its old values would come back. For a new purpose, choose "
-            + $"another name, or first erase them with Drop. If you want them back, write Revive(\"{path}\") in the "
-            + "constructor.",
+            + $"another name, or first erase them with Drop. If you want them back, as in a rollback, write "
+            + $"Revive(\"{path}\") in the constructor.",
         DroppedChoice(var path) => $"cannot be dropped, because rows may have it. Write {Unrelated(path)}.",
         PartlyDropped(var path, var drop) =>
             $"would keep its values after {drop}. Write {drop with { Path = path }}, or {Unrelated(path)} to keep "

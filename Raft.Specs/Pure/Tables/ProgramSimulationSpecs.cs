@@ -22,6 +22,7 @@ public sealed class ProgramSimulationSpecs
         [
             .. Enum.GetNames<Edit>().Select(edit => $"edit {edit}"), "phase Copying", "phase Ready", "phase Failed",
             "phase Switched", "a restore", "a repeated request", "save NeedsUpgrade", "find answered",
+            "a full rollback after a restore",
         ];
         Assert.Empty(SpecRun.Size([], expected).Except(seen));
     }

@@ -175,7 +175,7 @@ internal static class SchemaFile
 
         // The file has seen the releases in their order, so no name comes back by a rollback.
         var removals = lines.Where(line => line.Name == Removed).SelectMany(line => line.Below)
-            .Select(line => new Removal(line.Get("path", ""), Revision: 0));
+            .Select(line => new Removal(line.Get("path", ""), Revision: 0, Version: 0));
         ImmutableArray<TableIndex> indexes =
         [
             .. from table in lines.Where(line => line.Type == Shape.Map)

@@ -54,6 +54,47 @@ public sealed class RemovalSpecs : TableBench
         Assert.Null(Engine.Mismatch);
     }
 
+    // In these three, the catalog has missed the release Third, as one from a backup can.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_release_that_the_catalog_has_missed_comes_back_if_it_precedes_the_removal(bool hasLowerVersion)
+    {
+        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
+        FinishChores();
+
+        var third = Deploy<Third>();
+
+        Assert.Null(Engine.Mismatch);
+        Assert.Equal(40, Read(() => third[1].Bonus));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void It_precedes_nothing_once_a_release_has_kept_the_removal_and_withdrawn_the_rest(bool hasLowerVersion)
+    {
+        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
+        Deploy<Second>((release, _) => Array.ForEach(["items.Bonus", "later"], release.Lacks));
+        FinishChores();
+
+        Deploy<Third>();
+
+        Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nor_does_it_with_a_name_that_the_removing_release_did_not_have(bool hasLowerVersion)
+    {
+        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
+
+        Deploy<Fourth>();
+
+        Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
+    }
+
     [Fact]
     public void A_release_that_has_come_back_goes_on_after_the_switch_of_its_migration()
     {
@@ -95,8 +136,20 @@ public sealed class RemovalSpecs : TableBench
         Deploy<Second>((release, _) => release.Lacks("items.Bonus"));
         Deploy<Third>((release, _) => release.Revives("items.Bonus"));
 
-        Assert.Equal([new Removal("items.Bonus", 3)], TableCatalog.Read(Engine.Catalog).Removals.ToList());
+        Assert.Equal([new Removal("items.Bonus", 3, Version: 1)], TableCatalog.Read(Engine.Catalog).Removals.ToList());
         Assert.Equal(["items.Bonus"], TableSchema.Read(Engine.Schema.Write())!.Revived.ToList());
+    }
+
+    private static void RemovesWithStep(OpenTables release, RaftTable items)
+    {
+        release.Lacks("items.Bonus");
+        release.Drops("unused");
+    }
+
+    private static void RemovesWithTable(OpenTables release, RaftTable items)
+    {
+        release.Lacks("items.Bonus");
+        release.Has<int, int>("later");
     }
 
     private sealed record First(string Name, int Bonus = 0);
@@ -106,4 +159,6 @@ public sealed class RemovalSpecs : TableBench
     private sealed record Second(string Name, int Level = 0);
 
     private sealed record Third(string Name, int Level = 0, int Bonus = 0);
+
+    private sealed record Fourth(string Name, int Level = 0, int Bonus = 0, int Rank = 0);
 }

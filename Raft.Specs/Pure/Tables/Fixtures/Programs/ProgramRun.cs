@@ -18,11 +18,14 @@ internal sealed class ProgramRun
     [ThreadStatic]
     private static (int Seed, List<GeneratedRelease>? Releases) _lastProgram;
 
-    private readonly List<(byte[]? Image, int Entries)> _backups = [];
+    private readonly List<((byte[]? Image, int Entries) Data, int Rollout)> _backups = [];
     private readonly Action<string>? _trace;
     private readonly Random _random;
     private readonly EngineCluster _cluster;
     private readonly ProgramCallers _callers;
+
+    /// <summary>Whether a restore has gone back to before the previous release was complete.</summary>
+    private bool _mayHaveMissedOld;
 
     private ProgramRun(int seed, GeneratedRelease first, Action<string>? trace)
     {
@@ -76,15 +79,44 @@ internal sealed class ProgramRun
     {
         _trace?.Invoke($"release {next.Number}: {next.Plan.Edit} of {next.Plan.Subject?.Name}, {next.Plan.Flaw}");
         Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}"]);
-        _backups.RemoveAll(backup => _cluster.ModelAt(backup.Entries).Version < old.Plan.Version);
+        _backups.RemoveAll(backup => _cluster.ModelAt(backup.Data.Entries).Version < old.Plan.Version);
+        _mayHaveMissedOld = false;
         for (var left = StepsOfARollout; left > 0; left--)
             Step(old, next);
+        if (_cluster.Latest.Version == old.Plan.Version)
+            RollBack(old, next);
         if (next.Plan.Edit == Edit.AddProperty)
             FillAndRollBack(old, next);
         if (isLast)
             Withdraw(next);
         Complete(old, next);
     }
+
+    /// <summary>Until the switch, the old release can return to all nodes.</summary>
+    private void RollBack(GeneratedRelease old, GeneratedRelease next)
+    {
+        Deploy(next);
+        if (_cluster.Latest.Version > old.Plan.Version)
+            return;
+        Deploy(old);
+        if (_cluster.Leader.Engine.Mismatch is not { } why)
+            Note(_mayHaveMissedOld ? "a full rollback after a restore" : "a full rollback");
+        else if (_mayHaveMissedOld && LineFor(old.Plan, next.Plan) is { } line && why.Contains(line))
+            Note("a rollback that needs a line");
+        else
+            throw new CheckFailed($"the previous release cannot return: {why}");
+    }
+
+    /// <summary>
+    /// A release that the catalog has missed can have exactly the code of a later one that reuses a name, or renames a
+    /// command. A node must refuse that code, and name the line that it needs.
+    /// </summary>
+    private static string? LineFor(ReleasePlan old, ReleasePlan next) => (old.Edit, next.Edit) switch
+    {
+        (_, Edit.Unrelated) => "Revive(",
+        (Edit.NewOnceCommand, Edit.NewOnceCommand) => "Unrelated(",
+        _ => null,
+    };
 
     /// <summary>
     /// Random steps seldom store a value in a new property before an old sender or an old leader meets its row.
@@ -138,12 +170,13 @@ internal sealed class ProgramRun
                 Note("an election");
                 break;
             case < 89:
-                _backups.Add(EngineCluster.Snapshot(CaughtUp(node)));
+                _backups.Add((EngineCluster.Snapshot(CaughtUp(node)), next.Number));
                 Note("a snapshot");
                 break;
             case < 90 when _backups.Count > 0:
-                var backup = _backups[_random.Next(_backups.Count)];
-                _backups.RemoveAll(later => later.Entries > backup.Entries);
+                var (backup, rollout) = _backups[_random.Next(_backups.Count)];
+                _backups.RemoveAll(later => later.Data.Entries > backup.Entries);
+                _mayHaveMissedOld |= rollout < next.Number;
                 _cluster.Restore(backup);
                 Note("a restore");
                 Array.ForEach(_cluster.Nodes, Declare);
