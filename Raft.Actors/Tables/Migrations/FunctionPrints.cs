@@ -20,10 +20,8 @@ internal static class FunctionPrints
 
     public static string Of(Migration migration)
     {
-        List<MethodBase> methods = [migration.Function.Method];
-        var used = new HashSet<string>();
-        for (var at = 0; at < Math.Min(methods.Count, MostMethods); at++)
-            used.UnionWith(UsedBy(methods[at], methods));
+        var used = Instructions.Reached(migration.Function.Method, one => CalledBy(one, areOwn: true), MostMethods)
+            .Take(MostMethods).SelectMany(UsedBy).ToHashSet();
         return $"{FieldHash.Sum(used, name => FieldHash.Empty.And(name).Value) >> 32:x8}";
     }
 
@@ -41,14 +39,14 @@ internal static class FunctionPrints
     private static Row KeyOf(Migration migration) =>
         MetaRows.Key(MetaKind.Function, migration.Version, Encoding.UTF8.GetBytes(migration.Source.Name));
 
-    private static IEnumerable<string> UsedBy(MethodBase method, List<MethodBase> methods)
+    private static IEnumerable<MethodInfo> CalledBy(MethodBase method, bool areOwn) => Instructions.CalledBy(method)
+        .OfType<MethodInfo>().Where(called => (called.Module == method.Module && !called.IsSpecialName) == areOwn);
+
+    private static IEnumerable<string> UsedBy(MethodBase method)
     {
-        // A compiled expression does not show its code.
-        if (method is DynamicMethod)
-            yield break;
-        var types = method.DeclaringType?.GetGenericArguments();
-        var own = method.IsGenericMethod ? method.GetGenericArguments() : null;
-        foreach (var (code, operand, _) in Instructions.Read(method.GetMethodBody()?.GetILAsByteArray() ?? []))
+        foreach (var called in CalledBy(method, areOwn: false))
+            yield return called.Name;
+        foreach (var (code, operand, _) in Instructions.In(method))
         {
             var name = code.Name!.Split('.');
             if (code == OpCodes.Ldstr)
@@ -56,14 +54,6 @@ internal static class FunctionPrints
             // A debug build has more of the constants that stand for true and false.
             else if ((name[0] == "ldc" && name[^1] is not ("0" or "1")) || Arithmetic.Contains(name[0]))
                 yield return FormattableString.Invariant($"{code.Name} {operand}");
-            else if (code.OperandType == OperandType.InlineMethod
-                && method.Module.ResolveMethod(operand, types, own) is MethodInfo called)
-            {
-                if (called.Module != method.Module || called.IsSpecialName)
-                    yield return called.Name;
-                else if (!methods.Contains(called))
-                    methods.Add(called);
-            }
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 
 namespace Raft.Actors.Machines;
@@ -16,12 +15,7 @@ internal sealed class WithExpressions
 
     private readonly List<MethodBase> _methods;
 
-    private WithExpressions(MethodInfo handler)
-    {
-        _methods = [handler];
-        for (var at = 0; at < Math.Min(_methods.Count, MostMethods); at++)
-            _methods.AddRange([.. CalledBy(_methods[at]).Except(_methods)]);
-    }
+    private WithExpressions(MethodInfo handler) => _methods = Instructions.Reached(handler, CalledBy, MostMethods);
 
     public static WithExpressions In(MethodInfo handler) => Known.GetValue(handler, static one => new(one));
 
@@ -37,21 +31,15 @@ internal sealed class WithExpressions
     {
         try
         {
-            var types = method.DeclaringType?.GetGenericArguments();
-            var own = method.IsGenericMethod ? method.GetGenericArguments() : null;
             return
             [
-                .. from one in Instructions.Read(method.GetMethodBody()?.GetILAsByteArray() ?? [])
-                   where one.Code.OperandType == OperandType.InlineMethod
-                   let called = method.Module.ResolveMethod(one.Operand, types, own)
-                   where called.DeclaringType is { } type && !ValueComparer.IsOfDotNet(type)
-                       && !IsOurs(type)
-                   select called,
+                .. Instructions.CalledBy(method).Where(called =>
+                    called.DeclaringType is { } type && !ValueComparer.IsOfDotNet(type) && !IsOurs(type)),
             ];
         }
         catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
         {
-            return [];                          // a compiled expression, or a call into a missing assembly
+            return [];                          // a call into a missing assembly
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Reflection.Emit;
 
 namespace Raft.Actors.Machines;
@@ -9,6 +10,26 @@ internal static class Instructions
 
     private static readonly Dictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
         .Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
+
+    /// <summary>The instructions of a method. A compiled expression does not show any.</summary>
+    public static IEnumerable<(OpCode Code, int Operand, int End)> In(MethodBase method) =>
+        Read(method is DynamicMethod ? [] : method.GetMethodBody()?.GetILAsByteArray() ?? []);
+
+    /// <summary>The methods and constructors that a method names.</summary>
+    public static IEnumerable<MethodBase> CalledBy(MethodBase method) => In(method)
+        .Where(one => one.Code.OperandType == OperandType.InlineMethod)
+        .Select(one => method.Module.ResolveMethod(
+            one.Operand, method.DeclaringType?.GetGenericArguments(),
+            method.IsGenericMethod ? method.GetGenericArguments() : null)!);
+
+    /// <summary>A method and those that it leads to, the nearest first. It follows only a limited number.</summary>
+    public static List<MethodBase> Reached(MethodBase first, Func<MethodBase, IEnumerable<MethodBase>> next, int most)
+    {
+        List<MethodBase> methods = [first];
+        for (var at = 0; at < Math.Min(methods.Count, most); at++)
+            methods.AddRange([.. next(methods[at]).Except(methods)]);
+        return methods;
+    }
 
     // The encoding is in ECMA-335, III.1.2.
     public static IEnumerable<(OpCode Code, int Operand, int End)> Read(byte[] body)
