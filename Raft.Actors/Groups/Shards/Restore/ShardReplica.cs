@@ -129,7 +129,8 @@ internal sealed class ShardReplica(RaftGroup shard, StoredNodes folder, bool has
     public Task Forget() => Records.Forget();
 
     public void LogFailure(ShardStep step, Exception failure) =>
-        _system.Log.Error(failure, "The step {0} of the restore of shard {1} has failed", step, shard.Name);
+        new PlainLog(_system.Log)
+            .Error(failure, "The step {0} of the restore of shard {1} has failed", step, shard.Name);
 
     private static string? WhyCannotOpen(IStateMachine? machine, int level) =>
         level > machine?.Level ? "the backup is from a later release of the application, so deploy that first"
