@@ -1,4 +1,7 @@
 using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json.Nodes;
 
 namespace Raft.Actors.Machines;
 
@@ -6,11 +9,12 @@ namespace Raft.Actors.Machines;
 internal static class RestoreCheck
 {
     private const int MaxDepth = 6;
-    private const int MaxItems = 8;
+
+    private static readonly ConcurrentDictionary<Type, Field[]> Known = new();
 
     /// <summary>The comparers of the collections in the fields of a machine, by their paths.</summary>
     public static Dictionary<string, KeyComparer> ComparersOf(object machine) =>
-        Parts(machine, machine.GetType().Name, withItems: false).Where(part => part.Value is IEnumerable)
+        Fields(machine, machine.GetType().Name).Where(part => part.Value is IEnumerable)
             .DistinctBy(part => part.Path)
             .ToDictionary(part => part.Path, part => ValueComparer.ComparerOf(part.Value));
 
@@ -19,35 +23,64 @@ internal static class RestoreCheck
         .FirstOrDefault(now =>
             before.GetValueOrDefault(now.Key) is { Identity: not null } own && !own.IsLike(now.Value)).Key;
 
-    /// <summary>The path of a mutable object that two captures share, or null. It looks at the first items.</summary>
-    public static string? SharedPart(object machine, object one, object other)
+    /// <summary>The path of a mutable object that two captures share, or null. It looks at all their parts.</summary>
+    public static string? SharedPart(object one, object other)
     {
-        // An array in a record is usually a value that never changes, but not one that is a field of the machine.
-        var arrays = StorableTypes.FieldsOf(machine.GetType()).Select(field => field.GetValue(machine))
-            .Where(value => value is Array { Length: > 0 }).ToHashSet(ReferenceEqualityComparer.Instance);
-        var known = Parts(other, "", withItems: true).Select(part => part.Value)
-            .ToHashSet(ReferenceEqualityComparer.Instance);
-        return Parts(one, TypeNames.Show(one.GetType()), withItems: true)
-            .FirstOrDefault(part => known.Contains(part.Value)
-                && (ValueComparer.IsMutable(part.Value) || arrays.Contains(part.Value))).Path;
+        var known = MutableParts(other).Select(part => part.Value).ToHashSet(ReferenceEqualityComparer.Instance);
+        return MutableParts(one).FirstOrDefault(part => known.Contains(part.Value)).Path;
     }
 
-    private static IEnumerable<(string Path, object Value)> Parts(
-        object? value, string path, bool withItems, int depth = 0)
+    private static IEnumerable<(string Path, object Value)> MutableParts(object state)
     {
-        if (value is null or Delegate || depth > MaxDepth || StorableTypes.IsAtom(value.GetType())
-            || ValueComparer.IsDefaultArray(value))
-            return [];
-        var inner = value switch
+        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance) { state };
+        var open = new Stack<(string Path, object Value)>([(TypeNames.Show(state.GetType()), state)]);
+        while (open.TryPop(out var part))
         {
-            IEnumerable items => items.Cast<object?>().Take(withItems ? MaxItems : 0).Select(item => ("[…]", item)),
-            _ when ValueComparer.IsOfDotNet(value.GetType()) && !value.GetType().IsGenericType => [],
-            _ => StorableTypes.FieldsOf(value.GetType())
-                .Where(field => field.DeclaringType!.Namespace != typeof(RestoreCheck).Namespace
-                    && field.DeclaringType.Namespace?.Split('.')[0] is not ("Akka" or "Microsoft"))
-                .Select(field => ($".{StorableTypes.MemberOf(field).Name}", field.GetValue(value))),
-        };
-        return inner.SelectMany(part => Parts(part.Item2, path + part.Item1, withItems, depth + 1))
-            .Prepend((path, value));
+            if (part.Value is Array { Length: > 0 } or JsonNode || ValueComparer.IsMutable(part.Value))
+                yield return part;
+            foreach (var inner in PartsIn(part.Value, part.Path))
+            {
+                if (inner.Value is ValueType || seen.Add(inner.Value))
+                    open.Push(inner);
+            }
+        }
     }
+
+    /// <summary>A read-only wrapper is new in each capture, so the collection in its field counts too.</summary>
+    private static IEnumerable<(string Path, object Value)> PartsIn(object value, string path)
+    {
+        var type = value.GetType();
+        if (value is not IEnumerable items || type.Namespace == "System.Collections.ObjectModel")
+            return FieldsOf(value, path, withIgnored: false);
+        var itemPath = $"{path}[…]";
+        return type.GetElementType() is { IsPrimitive: true }
+            ? []
+            : items.Cast<object?>().Where(HasParts).Select(item => (itemPath, item!));
+    }
+
+    private static IEnumerable<(string Path, object Value)> Fields(object value, string path, int depth = 0) =>
+        (depth == MaxDepth || value is IEnumerable ? [] : FieldsOf(value, path, withIgnored: true))
+        .SelectMany(part => Fields(part.Value, part.Path, depth + 1)).Prepend((path, value));
+
+    private static IEnumerable<(string Path, object Value)> FieldsOf(object value, string path, bool withIgnored) =>
+        from field in Known.GetOrAdd(value.GetType(), Describe)
+        where withIgnored || !field.IsIgnored
+        let inner = field.Info.GetValue(value)
+        where HasParts(inner)
+        select (path + field.Name, inner);
+
+    private static Field[] Describe(Type type) => ValueComparer.IsOfDotNet(type) && !type.IsGenericType ? [] :
+    [
+        .. from field in StorableTypes.FieldsOf(type)
+           where field.DeclaringType!.Namespace != typeof(RestoreCheck).Namespace
+               && field.DeclaringType.Namespace?.Split('.')[0] is not ("Akka" or "Microsoft")
+           let member = StorableTypes.MemberOf(field)
+           let isIgnored = ValueComparer.IsIgnored(field) || ValueComparer.IsIgnored(member)
+           select new Field(field, $".{member.Name}", isIgnored),
+    ];
+
+    private static bool HasParts(object? value) => value is Array
+        || !(value is null or Delegate || StorableTypes.IsAtom(value.GetType()) || ValueComparer.IsDefaultArray(value));
+
+    private sealed record Field(FieldInfo Info, string Name, bool IsIgnored);
 }

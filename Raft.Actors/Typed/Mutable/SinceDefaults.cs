@@ -5,34 +5,42 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The defaults of the <see cref="SinceAttribute"/> members in the state and the commands of a mutable state machine.
-/// It has no successor that could change one, so each edit counts as a change of its data.
+/// With Akka's serialization, those of <see cref="AkkaDefaults"/> count too. The machine has no successor that
+/// could change one, so each edit counts as a change of its data.
 /// </summary>
 internal sealed class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
     private const byte Format = 0x80;
-    private const int LongestValue = 100;
-    private const string Null = "null";
+    private const int LongestValue = 100, MostBytes = 64 << 10;
 
-    private readonly Dictionary<string, Default> _byStoredPath = [];
+    private readonly Dictionary<string, MemberDefault> _byStoredPath = [];
     private readonly HashSet<Type> _seen = [];
-    private readonly JsonFormat _format;
+    private readonly TypedBytes _bytes;
 
-    private SinceDefaults(JsonFormat format) => _format = format;
+    private SinceDefaults(TypedBytes bytes) => _bytes = bytes;
+
+    private JsonFormat Json => _bytes.Format!;
 
     /// <summary>Returns null if there is no such member.</summary>
-    public static SinceDefaults? Of(JsonFormat format, Type state, Type command)
+    public static SinceDefaults? Of(TypedBytes bytes, Type state, Type command)
     {
         using var culture = InvariantScope.Begin();
-        var defaults = new SinceDefaults(format);
-        defaults.Visit(state, "state");
-        defaults.Visit(command, "command");
+        var defaults = new SinceDefaults(bytes);
+        if (bytes.HasJson)
+        {
+            defaults.Visit(state, "state");
+            defaults.Visit(command, "command");
+        }
+
+        foreach (var (path, one) in bytes.Akka is { } akka ? AkkaDefaults.Of(akka, state, command) : [])
+            defaults._byStoredPath[path] = one;
         return defaults._byStoredPath.Count == 0 ? null : defaults;
     }
 
-    public byte[] DescribeTypes() => _byStoredPath
+    public byte[]? DescribeTypes() => _byStoredPath.Where(one => one.Value.IsUsed)
         .Aggregate(new CompactWriter().Byte(Format), (to, one) => to.Text(one.Key).Text(one.Value.Json))
-        .Written.ToArray();
+        .Written is { Length: <= MostBytes } written ? written.ToArray() : null;
 
     public ITypeChanges? ChangesSince(byte[] description)
     {
@@ -40,7 +48,7 @@ internal sealed class SinceDefaults : IDescribedTypes
         for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
         {
             var (path, first) = (from.Text(), from.Text());
-            if (_byStoredPath.TryGetValue(path, out var own) && own.Json != first && IsEdit(first, own))
+            if (_byStoredPath.TryGetValue(path, out var own) && own.IsEditOf(first))
                 return new Edit($"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}");
         }
 
@@ -48,12 +56,6 @@ internal sealed class SinceDefaults : IDescribedTypes
 
         static string Short(string json) => json.Length > LongestValue ? $"{json[..LongestValue]}…" : json;
     }
-
-    /// <summary>The JSON of one value can vary: its type gets or loses a member, or a converter adds a nonce.</summary>
-    private bool IsEdit(string first, Default own) => first == Null || own.Json == Null
-        || (_format.Read("", Encoding.UTF8.GetBytes(first), own.Type).Value is { } value
-            ? !ValueComparer.AreIdentical(value, own.Value)
-            : StorableTypes.IsAtom(own.Value!.GetType()));
 
     private void Visit(Type declared, string path)
     {
@@ -71,7 +73,7 @@ internal sealed class SinceDefaults : IDescribedTypes
 
     private void VisitParts(Type type, string path)
     {
-        var contract = _format.ContractOf(type);
+        var contract = Json.ContractOf(type);
         if (contract.KeyType is { } key)
             Visit(key, $"{path}[key]");
         if (contract.ElementType is { } item)
@@ -93,7 +95,7 @@ internal sealed class SinceDefaults : IDescribedTypes
         }
     }
 
-    private Default? DefaultOf(JsonTypeInfo contract, JsonPropertyInfo member)
+    private MemberDefault? DefaultOf(JsonTypeInfo contract, JsonPropertyInfo member)
     {
         object? value;
         if (JsonContracts.ParameterOf(member) is { HasDefaultValue: true } parameter)
@@ -103,17 +105,17 @@ internal sealed class SinceDefaults : IDescribedTypes
         try
         {
             var json = value is null || ValueComparer.IsDefaultArray(value)
-                ? Null
-                : Encoding.UTF8.GetString(_format.WriteValue(value, member.PropertyType, refusesNull: false));
-            return new($"{TypeNames.Show(contract.Type)}.{member.Name}", member.PropertyType, value, json);
+                ? MemberDefault.Null
+                : Encoding.UTF8.GetString(Json.WriteValue(value, member.PropertyType, refusesNull: false));
+            return new(
+                $"{TypeNames.Show(contract.Type)}.{member.Name}", value, json,
+                first => Json.Read("", Encoding.UTF8.GetBytes(first), member.PropertyType).Value);
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {
             return null;                        // a default is never stored, so a converter need not accept it
         }
     }
-
-    private sealed record Default(string Name, Type Type, object? Value, string Json);
 
     private sealed record Edit(string Edits) : ITypeChanges
     {

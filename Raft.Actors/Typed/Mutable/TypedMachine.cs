@@ -15,7 +15,7 @@ namespace Raft.Actors.Machines;
 /// <typeparam name="TQuery">The type of the queries, or their base type.</typeparam>
 /// <typeparam name="TAnswer">The type of the responses, or their base type.</typeparam>
 /// <typeparam name="TState">The type of the whole state in snapshots.</typeparam>
-public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMachine
+public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMachine
     where TCommand : notnull
     where TQuery : notnull
     where TAnswer : notnull
@@ -28,6 +28,9 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
     private bool _capturesJson;
     private Action<string>? _warn;
     private long _changes;
+
+    /// <summary>The path of a mutable object that a capture has shared with this machine, or null.</summary>
+    private volatile string? _shared;
 
     /// <summary>Creates a state machine that stores its types with System.Text.Json.</summary>
     /// <param name="json">
@@ -86,7 +89,7 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         Hashed = this as IHashedState,
         ChecksSnapshots = () => CreateEmpty() is not null,
         KindOf = TypedBytes.NameIn,
-        Types = _bytes.Format is { } format ? SinceDefaults.Of(format, typeof(TState), typeof(TCommand)) : null,
+        Types = SinceDefaults.Of(_bytes, typeof(TState), typeof(TCommand)),
         ReadRequest = request => request switch
         {
             Protocol.ClientCommand sent => _bytes.Read(sent.Command, typeof(TCommand)).Value,
@@ -267,103 +270,6 @@ public abstract class TypedMachine<TCommand, TQuery, TAnswer, TState> : ITypedMa
         if (_last.Bytes.IsEmpty || !_last.Bytes.Equals(command))
             _last = (command, _bytes.ReadStored(command, typeof(TCommand)));
         return _last.Command;
-    }
-
-    private sealed class Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine, TState state, bool asJson)
-        : IMachineImage
-    {
-        private readonly FieldSample _sample = FieldSample.Of<TState>(machine);
-        private readonly long _changes = machine._changes;
-
-        /// <summary>The path of a mutable object that the capture shares with the machine, or null.</summary>
-        private string? _shared;
-
-        public void WriteTo(Stream target)
-        {
-            Write(target);
-            if (_shared is null)
-                return;
-            var shallow = $"Capture does not copy {_shared}, which is mutable, so a snapshot fails if a command runs "
-                + "while it is written. Return a deep copy, or make it immutable";
-            if (Interlocked.Read(ref machine._changes) != _changes)
-                throw new UnrestorableStateException(shallow);
-            Interlocked.Exchange(ref machine._warn, null)?.Invoke(shallow);
-        }
-
-        private void Write(Stream target)
-        {
-            if (asJson)
-            {
-                var image = new StreamedState(machine._bytes.Format!, state, typeof(TState));
-                if (ProblemOf(image) is { } found)
-                    throw new UnrestorableStateException(found);
-                image.WriteTo(target);
-                return;
-            }
-
-            var written = machine._bytes.TryWrite(state, typeof(TState), asJson, out var problem)
-                ?? throw new UnrestorableStateException(problem);
-            if (ProblemOfRestore(() => machine._bytes.Read(written, typeof(TState)).Value!) is { } lost)
-                throw new UnrestorableStateException(lost);
-            target.Write(written.Span);
-        }
-
-        private string? ProblemOf(StreamedState image)
-        {
-            try
-            {
-                var (copy, problem) = image.ReadBack();
-                var name = TypeNames.Show(state?.GetType() ?? typeof(TState));
-                var changed = $"{name} does not read back as it was written";
-                if (copy is null)
-                    return $"{changed}: {problem}";
-                var difference = machine._bytes.Json?.ReferenceHandler is null
-                    ? ValueComparer.OfAllFields(state, copy)
-                    : ValueComparer.OfGraph(state!, copy);
-                return difference is null ? ProblemOfRestore(() => copy) : $"{changed}: {difference}";
-            }
-            catch (OutOfMemoryException)
-            {
-                return "its check needs the memory of a second state. Give the node more, or use a RaftMachine";
-            }
-            catch (Exception broken)
-            {
-                return $"it cannot be compared with its copy: {broken.Message}";
-            }
-        }
-
-        /// <summary>Restores a copy of the state into a second machine. Returns what is then wrong, or null.</summary>
-        private string? ProblemOfRestore(Func<object> copy)
-        {
-            try
-            {
-                // A serializer of the user may leave out what it can compute again.
-                var isExact = asJson || machine._bytes.UsesAkkasJson(state);
-                if (machine.CreateEmpty() is not { } second)
-                    return !asJson && isExact ? ValueComparer.OfAllFields(state, copy()) : null;
-                if (ReferenceEquals(second, machine))
-                    return "CreateEmpty returns the running state machine. Return a new one, or null";
-                var comparers = RestoreCheck.ComparersOf(second);
-                second.Restore((TState)copy());
-                if (RestoreCheck.LostComparer(comparers, second) is { } path)
-                    return $"{path} has another comparer after Restore. Pass it to each copy of the collection";
-                var again = second.Capture();
-                _shared = RestoreCheck.SharedPart(second, again, second.Capture());
-                var difference =
-                    isExact ? ValueComparer.OfAllFields(state, again) : ValueComparer.OfPublicMembers(state, again);
-                if (difference is not null)
-                    return $"after Restore, a second state machine captures another state: {difference}";
-                return _sample.DifferenceFrom(second, withPrivate: isExact) is { } lost
-                    ? $"after Restore, {machine.GetType().Name}{lost}. Let Capture and Restore keep it, or mark the "
-                        + "field with [JsonIgnore] if it is not part of the state"
-                    : null;
-            }
-            catch (Exception broken) when (broken is not OutOfMemoryException)
-            {
-                return $"a second state machine (see CreateEmpty) throws {broken.GetType().Name} when it restores the "
-                    + $"state: {broken.Message}";
-            }
-        }
     }
 }
 

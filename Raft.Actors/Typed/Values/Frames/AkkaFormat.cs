@@ -55,6 +55,13 @@ internal sealed class AkkaFormat
     public bool IsJson(object value) =>
         Usable(_system.Serialization.FindSerializerFor(value)) is NewtonSoftJsonSerializer;
 
+    /// <summary>The contract with which Akka's JSON reads a type here.</summary>
+    public JsonContract? ContractOf(Type type) => _json.Value?.WithDefaults?.ResolveContract(type);
+
+    /// <summary>Whether Akka's JSON writes a type that is a whole command or state.</summary>
+    public bool IsJsonType(Type type) =>
+        Usable(_system.Serialization.FindSerializerForType(type)) is NewtonSoftJsonSerializer;
+
     /// <summary>Writes an object. An answer gets exactly the bytes of Akka, because the nodes compare them.</summary>
     public (int Serializer, string Manifest, byte[] Bytes) Write(object value, bool isAnswer)
     {

@@ -93,6 +93,9 @@ internal sealed class TypedBytes
     /// <summary>The format of System.Text.Json, or null.</summary>
     public JsonFormat? Format => _json;
 
+    /// <summary>The format of Akka's serialization, or null.</summary>
+    public AkkaFormat? Akka => _akka;
+
     /// <summary>The first bytes of each frame with JSON.</summary>
     public static ReadOnlySpan<byte> JsonStart => [Version, sizeof(int), JsonId & 0xFF, JsonId >> 8, 0, 0];
 
@@ -179,6 +182,10 @@ internal sealed class TypedBytes
         var json = _json.Write(value, declared, refusesNull: purpose == Purpose.Command, out var type);
         return JsonHead(value, type.Name, type.Version, json.Length, json.Length).Raw(json).Written;
     }
+
+    /// <summary>The same with Akka's serialization.</summary>
+    public ReadOnlyMemory<byte> WriteUnchecked(object value, Type declared) =>
+        Write(value, declared, asJson: false, Purpose.Other);
 
     /// <summary>Uses only System.Text.Json.</summary>
     public static TypedBytes ForJson(JsonSerializerOptions? json) => new(null, JsonFormat.Of(json));

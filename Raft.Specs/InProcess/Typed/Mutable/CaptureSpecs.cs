@@ -9,6 +9,8 @@ public sealed class CaptureSpecs
 {
     public enum Slip { None, Counter, Collection, Property, Comparer, Shallow }
 
+    public enum Sharing { Array, View }
+
     [Theory]
     [InlineData(Slip.Counter, "Shop._orders has another value")]
     [InlineData(Slip.Collection, "Shop._blocked has 0 items instead of 1")]
@@ -33,10 +35,9 @@ public sealed class CaptureSpecs
     }
 
     [Fact]
-    public void A_shallow_copy_is_saved_only_if_no_command_has_run_since()
+    public void A_shallow_copy_is_not_saved_if_a_command_has_run_since()
     {
         var shop = Used(Slip.Shallow);
-        shop.Image();
         var image = shop.Capture();
 
         shop.Apply(shop.Write(new Go()));
@@ -44,6 +45,37 @@ public sealed class CaptureSpecs
         Assert.Contains(
             "Capture does not copy Books.Accounts[…]",
             Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
+    }
+
+    [Theory]
+    [InlineData(Sharing.Array, "Hall.Rows[…].Sold")]
+    [InlineData(Sharing.View, "Hall.View.")]
+    public void Nor_is_one_that_shares_a_single_part_beyond_any_sample(Sharing sharing, string path)
+    {
+        IStateMachine theatre = new Theatre(sharing);
+        var image = theatre.Capture();
+
+        theatre.Apply(theatre.Write(new Go()));
+
+        Assert.Contains(
+            $"Capture does not copy {path}",
+            Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
+    }
+
+    [Theory]
+    [InlineData(Sharing.Array)]
+    [InlineData(Sharing.View)]
+    public void From_then_on_a_snapshot_has_the_state_of_its_capture_whatever_commands_follow(Sharing sharing)
+    {
+        IStateMachine theatre = new Theatre(sharing);
+        using MemoryStream before = new(), after = new();
+        theatre.Capture().WriteTo(before);
+        var image = theatre.Capture();
+
+        theatre.Apply(theatre.Write(new Go()));
+        image.WriteTo(after);
+
+        Assert.Equal(before.ToArray(), after.ToArray());
     }
 
     [Fact]
@@ -80,6 +112,29 @@ public sealed class CaptureSpecs
     }
 
     private sealed record Books(Dictionary<string, Account> Accounts, long Orders, List<string> Blocked);
+
+    private sealed record SeatRow(long[] Sold);
+
+    private sealed record Hall(List<SeatRow> Rows, IReadOnlyList<long> View);
+
+    /// <summary>It copies all but the array of one row, or a list behind a view. Commands change both.</summary>
+    private sealed class Theatre(Sharing sharing) : TypedMachine<Go, Go, long, Hall>
+    {
+        private const int Busy = 250;
+
+        private List<SeatRow> _rows = [.. Enumerable.Range(0, 2 * Busy).Select(_ => new SeatRow([0]))];
+        private List<long> _takings = [.. new long[2 * Busy]];
+
+        protected override long Apply(CommandContext context, Go command) => ++_rows[Busy].Sold[0] + ++_takings[Busy];
+
+        protected override long Query(Go query) => 0;
+
+        protected override Hall Capture() => new(
+            [.. _rows.Select((row, at) => at == Busy && sharing == Sharing.Array ? row : new([.. row.Sold]))],
+            sharing == Sharing.View ? _takings.AsReadOnly() : _takings.ToList());
+
+        protected override void Restore(Hall state) => (_rows, _takings) = (state.Rows, [.. state.View]);
+    }
 
     private sealed class Seats : TypedMachine<Go, Go, long, long[]>
     {

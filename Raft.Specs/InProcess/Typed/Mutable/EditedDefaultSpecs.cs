@@ -64,9 +64,9 @@ public sealed class EditedDefaultSpecs
 
     private static string? EditsOf<TBefore, TAfter>(JsonSerializerOptions? json = null)
     {
-        return TypesOf<TAfter>().ChangesSince(TypesOf<TBefore>().DescribeTypes())?.Edits;
+        return TypesOf<TAfter>().ChangesSince(TypesOf<TBefore>().DescribeTypes()!)?.Edits;
 
-        SinceDefaults TypesOf<T>() => SinceDefaults.Of(TypedBytes.ForJson(json).Format!, typeof(T), typeof(Go))!;
+        SinceDefaults TypesOf<T>() => SinceDefaults.Of(TypedBytes.ForJson(json), typeof(T), typeof(Go))!;
     }
 
     private static TimeSpan Patience => TimeSpan.FromSeconds(10);
