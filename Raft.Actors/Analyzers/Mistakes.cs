@@ -75,6 +75,8 @@ internal static class Mistakes
     public static Access AccessOf(IOperation use, ISymbol member) =>
         NameOf(member.ContainingType) == TableCode.Table
             ? member.Name is "Set" or "Remove" ? Access.Change : Access.Read
+        : NameOf(member.ContainingType) == TableCode.Machine && member.Name is "StartJob" or "StartRemoval"
+            ? Access.Change
         : NameOf(member.ContainingType) != Roots.Machine ? Access.None : member.Name switch
         {
             "State" => Values.IsWritten(use) ? Access.Change : Access.Read,

@@ -14,7 +14,7 @@ internal static class Roots
     /// <summary>Whether every node runs the handlers that a method registers, and what they may do.</summary>
     public static (bool IsReplicated, Access Access)? HandlersOf(IMethodSymbol method) => Mistakes.NameOf(method) switch
     {
-        Machine + ".Command" => (true, Access.Change),
+        Machine + ".Command" or TableCode.Machine + ".Job" => (true, Access.Change),
         Machine + ".Query" => (true, Access.Read),
         _ when AddsConversion(method) => (true, Access.Read),
         Machine + ".OnGivenUp" or Machine + ".OnFailed" => (false, Access.Read),

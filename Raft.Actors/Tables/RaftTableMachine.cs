@@ -76,6 +76,55 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     }
 
     /// <summary>
+    /// Registers a job, which changes any number of rows in small atomic steps. Its command only starts it, and gets a
+    /// <see cref="RaftJob"/> by which a caller can wait for it. <b>A job as a whole is not atomic:</b> other requests
+    /// run between its steps.
+    /// </summary>
+    /// <remarks>
+    /// It visits rows in the order of their keys: each that stays in the range exactly once, and no row twice. It goes
+    /// on after elections, restarts and releases. If a row fails, it waits there as a problem, and tries again.
+    /// </remarks>
+    /// <param name="range">Returns a range of a table or of one of its indexes. Each step calls it again.</param>
+    /// <param name="step">Gets the command, a key and its row, and can do all that a command's handler can.</param>
+    /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
+    protected void Job<TJob, TBound, TKey, TRow>(
+        Func<TJob, RaftRange<TBound, RaftItem<TKey, TRow>>> range, Action<TJob, TKey, TRow> step)
+        where TJob : IRaftJob
+    {
+        ArgumentNullException.ThrowIfNull(range);
+        ArgumentNullException.ThrowIfNull(step);
+        Handlers.CheckIsNotAsync(step, typeof(TJob));
+        Command((TJob job) => StartJob(job));
+        _release.Jobs[TypeNames.KeyOf(typeof(TJob))] = new(
+            job => (range((TJob)job) as TableRange<TBound, RaftItem<TKey, TRow>>)?.Scan
+                ?? throw new InvalidOperationException($"The range of {typeof(TJob).Name} must be one of a table"),
+            (job, key, row) => step((TJob)job, (TKey)key, (TRow)row), step.Method);
+    }
+
+    /// <summary>Starts a job from the handler of another command. If that command fails, there is no job.</summary>
+    /// <param name="job">A command that is registered with <see cref="Job"/>.</param>
+    protected RaftJob StartJob(IRaftJob job)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        return new JobStarts(_release, _shard).Visit(job);
+    }
+
+    /// <summary>
+    /// Starts a job that removes a row with all that refers to it by a cascade, however much that is. The row takes no
+    /// new children from now on, and each row goes after its own, so no request sees an orphan.
+    /// </summary>
+    /// <param name="table">The table.</param>
+    /// <param name="key">The key of the row.</param>
+    /// <exception cref="CommandFailedException">Another row refers to it without a cascade.</exception>
+    protected RaftJob StartRemoval<TKey, TRow>(RaftTable<TKey, TRow> table, TKey key)
+        where TKey : notnull
+        where TRow : notnull
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        return new JobStarts(_release, _shard).Removal(table.Access, key);
+    }
+
+    /// <summary>
     /// Says that this release lacks a stored name on purpose, and that no name which it adds is meant to replace it.
     /// The stored values stay. A release that needs this line is refused with a message that has it.
     /// </summary>

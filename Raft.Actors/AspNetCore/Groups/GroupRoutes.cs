@@ -57,6 +57,7 @@ internal sealed class GroupRoutes(IServiceProvider services, OperatorAccess acce
         AddForGroup(routes, Group, "DELETE", "/v1/indexes/{name}", onlyLooks: false, TablesApi.DropIndex);
         AddForGroup(routes, Group, "POST", "/v1/indexes/{name}/rebuild", onlyLooks: false, TablesApi.RebuildIndex);
         AddForGroup(routes, Group, "POST", "/v1/fills/{name}/accept", onlyLooks: false, TablesApi.AcceptFill);
+        AddForGroup(routes, Group, "DELETE", "/v1/jobs/{name}", onlyLooks: false, TablesApi.CancelJob);
         AddForGroup(routes, Group, "POST", CorrectionsApi.Route, onlyLooks: false, new CorrectionsApi(access).Serve);
         foreach (var (method, path, serve) in _contents.Routes)
             AddForGroup(routes, Group, method, path, onlyLooks: false, OnlyWithReplica(serve));

@@ -43,6 +43,9 @@ internal static class TablesApi
     public static Task AcceptFill(GroupSite site, HttpContext context) =>
         OrderByName(site, context, TableRequestKind.AcceptFill);
 
+    public static Task CancelJob(GroupSite site, HttpContext context) =>
+        OrderByName(site, context, TableRequestKind.CancelJob);
+
     /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
     public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>
         site.Group.Link.Tables is not null || await Begin(site, context) is not null;

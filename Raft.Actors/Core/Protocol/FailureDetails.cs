@@ -4,7 +4,9 @@ namespace Raft.Actors.Protocol;
 
 /// <summary>Why a command or a query has failed, in a form on which code can act.</summary>
 /// <param name="Code">One of the <see cref="FailureCodes"/>, a code of your own, or null.</param>
-/// <param name="IndexName">For the library's <see cref="FailureCodes.Duplicate"/>: the unique index.</param>
+/// <param name="IndexName">
+/// For the library's <see cref="FailureCodes.Duplicate"/> and <see cref="FailureCodes.Reference"/>: the index.
+/// </param>
 /// <param name="IsFromLibrary">
 /// Whether the library has written the reason. It can then quote stored values, so show it only to operators.
 /// </param>
@@ -44,6 +46,9 @@ public static class FailureCodes
 
     /// <summary>A unique index has the values of a row already. Status 409.</summary>
     public const string Duplicate = "duplicate";
+
+    /// <summary>A row would refer to a parent that does not exist, or that is being removed. Status 409.</summary>
+    public const string Reference = "reference";
 
     /// <summary>The <c>[RaftOnce]</c> id belongs to an applied command with other values. Status 409.</summary>
     public const string ReusedId = "reused-id";

@@ -66,13 +66,16 @@ internal static class TableBrowser
             throw new FormatException($"The table {table.Stored.Name} has no index '{name}'.");
         if (tables.BuildOf(index) is not null)
             throw TableFailure.NotNow($"The index {name} is not complete, so it cannot be searched.");
-        return PrefixOf(index, columns, TypedValues.First(text, columns) ?? throw new FormatException(
-            $"This is no value of {name}, whose values are {string.Join(", ", columns.Select(TypeOf))}."));
+        var values = TypedValues.First(text, columns) ?? throw new FormatException(
+            $"This is no value of {name}, whose values are {string.Join(", ", columns.Select(TypeOf))}.");
+        var prefix = new CompactWriter().Number(index.Id);
+        if (!index.Is(IndexKind.Words))
+            return values.Zip(columns)
+                .Aggregate(prefix, (to, one) => IndexValues.Write(to, index, one.First, one.Second)).Written.ToArray();
+        return values[0].ValueKind == JsonValueKind.String && IndexedText.WordsOf(TextOf(values[0])) is [var word]
+            ? prefix.TextKey(word).Written.ToArray()
+            : throw new FormatException($"The index {name} has words. Type exactly one.");
     }
-
-    /// <summary>The beginning of all entries whose first values are these.</summary>
-    private static byte[] PrefixOf(TableIndex index, Shape[] columns, JsonElement[] values) => values.Zip(columns)
-        .Aggregate(new CompactWriter().Number(index.Id), (to, one) => to.Key(one.First, one.Second)).Written.ToArray();
 
     private static byte[] CursorOf(byte[] prefix, string? token) => token is null ? []
         : Base64Url.IsValid(token) && Base64Url.DecodeFromChars(token) is var name && name.AsSpan().StartsWith(prefix)

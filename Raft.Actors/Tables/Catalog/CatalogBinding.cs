@@ -52,16 +52,29 @@ internal sealed class ShapePair(Shape stored, Shape own)
 internal sealed record BoundTable(
     StoredTable Stored, ShapePair Key, ShapePair Row, (TableIndex Index, Shape[] Columns)[] Indexes)
 {
+    /// <summary>The references to its rows.</summary>
+    public TableIndex[] Referrers { get; private init; } = [];
+
     public static BoundTable Of(TableCatalog catalog, StoredTable table, Shape ownRoot)
     {
         var stored = catalog.Root.Find(table.Name)!;
         var own = ownRoot.Find(table.Name) ?? stored;
         var indexes = catalog.Indexes.Where(index => index.Table == table.Name)
-            .Select(index => (index, index.Columns.Select(name => TableCatalog.ColumnOf(stored, name)!).ToArray()));
-        return new(table, Pair(0), Pair(1), [.. indexes]);
+            .Select(index => (index, index.ValuesIn(stored).Select(value => value!).ToArray()));
+        return new(table, Pair(0), Pair(1), [.. indexes])
+        {
+            Referrers = [.. catalog.Indexes.Where(index => index.Parent == table.Name)],
+        };
 
         ShapePair Pair(int part) => new(stored.Parts[part] with { Name = table.Name }, own.Parts[part]);
     }
+
+    /// <summary>The key in <see cref="TableHead.Data"/> of the row with some <see cref="KeyBytes"/>.</summary>
+    public Row KeyOf(ReadOnlySpan<byte> key) =>
+        Storage.State.Row.Key(TableHead.Data, (byte[])[.. Stored.Prefix, .. key]);
+
+    /// <summary>The <see cref="KeyBytes"/> of one of its rows.</summary>
+    public ReadOnlyMemory<byte> KeyIn(Row row) => row.Name[Stored.Prefix.Length..];
 
     /// <summary>The JSON of a row with exactly the properties that the catalog has now.</summary>
     public ReadOnlyMemory<byte> Complete(TableRow row) =>
@@ -130,6 +143,9 @@ internal sealed class CatalogBinding
 
     /// <summary>The table of a row in <see cref="TableHead.Data"/>; null if it is hidden or gone.</summary>
     public BoundTable? TableOf(Row row) => _byId.GetValueOrDefault(new CompactReader(row.Name).Number());
+
+    /// <summary>Whether a table is in the catalog, and not the hidden one of a copy.</summary>
+    public bool Has(BoundTable table) => _byId.ContainsKey(table.Stored.Id);
 
     /// <summary>The shapes of a message that this release handles.</summary>
     public ShapePair this[MessageKind kind, string name] => _messages[(kind, name)];

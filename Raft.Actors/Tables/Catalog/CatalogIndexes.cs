@@ -17,7 +17,7 @@ internal static class CatalogIndexes
         foreach (var index in added.Where(index => index.IsUnique))
         {
             var table = root.Find(index.Table)!;
-            if (index.Columns.Select(name => TableCatalog.ColumnOf(table, name)).ToList() is [{ } first, ..] columns
+            if (index.ValuesIn(table).ToList() is [{ } first, ..] columns
                 && columns.TrueForAll(column => HasValueAsDefault(column)
                     && column!.Since > Math.Max(table.Since, catalog.ActivatedAt)))
                 yield return new SharedDefault(index, first, IsStored: first.DefaultSince <= catalog.Revision);
@@ -27,19 +27,21 @@ internal static class CatalogIndexes
         foreach (var index in catalog.Indexes.Where(index => index.IsUnique))
         {
             var own = schema.Root.Find(index.Table);
-            var lacking =
-                index.Columns.Where(name => own is not null && TableCatalog.ColumnOf(own, name) is null).ToList();
-            if ((lacking.Count == index.Columns.Length || lacking.Exists(name =>
-                    newDrops.Exists(drop => catalog.PathsOf(index.Table, name).Contains(drop.Path))))
-                && lacking.TrueForAll(name => HasValueAsDefault(TableCatalog.ColumnOf(root.Find(index.Table), name))))
-                yield return new UnwrittenColumn(index, lacking[0]);
+            var lacking = index.Columns.Zip(index.ValuesIn(own), index.ValuesIn(root.Find(index.Table)))
+                .Where(column => own is not null && column.Second is null)
+                .Select(column => (Name: column.First, Stored: column.Third)).ToList();
+            if ((lacking.Count == index.Columns.Length || lacking.Exists(column =>
+                    newDrops.Exists(drop => catalog.PathsOf(index.Table, column.Name).Contains(drop.Path))))
+                && lacking.TrueForAll(column => HasValueAsDefault(column.Stored)))
+                yield return new UnwrittenColumn(index, lacking[0].Name);
         }
 
         // A subclass that is no longer declared keeps the form that an inherited property had then.
-        foreach (var (index, name) in catalog.Indexes.Concat(added).SelectMany(one => one.Columns, ValueTuple.Create))
+        foreach (var (index, (at, name)) in
+            catalog.Indexes.Concat(added).SelectMany(one => one.Columns.Index(), ValueTuple.Create))
         {
-            var forms = TableCatalog.VariantsOf(root.Find(index.Table)).Where(form => form.Find(name) is not null)
-                .DistinctBy(form => TableCatalog.LayoutOf(form.Find(name))).ToList();
+            var forms = index.FormsIn(root.Find(index.Table)).Where(form => index.ValueIn(form, at) is not null)
+                .DistinctBy(form => TableCatalog.LayoutOf(index.ValueIn(form, at))).ToList();
             if (forms is [var one, var other, ..])
                 yield return new TwoLayouts(index, name, one.PathIn(index.Table), other.PathIn(index.Table));
         }

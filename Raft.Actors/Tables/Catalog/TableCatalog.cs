@@ -67,10 +67,6 @@ internal sealed record TableCatalog(
         ? row.Parts.Where(part => part.Kind == ShapeKind.Subclass).Prepend(row)
         : [];
 
-    /// <summary>A property of a table's rows, or null.</summary>
-    public static Shape? ColumnOf(Shape? table, string name) =>
-        VariantsOf(table).Select(variant => variant.Find(name)).FirstOrDefault(found => found is not null);
-
     /// <summary>What decides the bytes of a property in an index. New enum members do not.</summary>
     public static string LayoutOf(Shape? column) => string.Join(
         ' ', column?.Flatten().Where(part => !part.IsChoice).Select(part => $"{part.Name}:{Widenings.SortedAs(part)}")
@@ -80,8 +76,9 @@ internal sealed record TableCatalog(
     public IEnumerable<string> PathsOf(string table, string column) =>
         VariantsOf(Root.Find(table)).Select(variant => $"{variant.PathIn(table)}.{column}");
 
-    /// <summary>The same for all properties of an index.</summary>
-    public IEnumerable<string> PathsOf(TableIndex index) => index.Columns.SelectMany(one => PathsOf(index.Table, one));
+    /// <summary>The same for all properties of an index. A key has rules of its own.</summary>
+    public IEnumerable<string> PathsOf(TableIndex index) =>
+        index.Is(IndexKind.OfKey) ? [] : index.Columns.SelectMany(one => PathsOf(index.Table, one));
 
     /// <summary>Whether the migrations of a version have replaced their tables.</summary>
     public bool HasSwitched(int version) => version <= CompleteVersion;
@@ -130,8 +127,8 @@ internal sealed record TableCatalog(
     public TableCatalog Activate(int version, ImmutableArray<TableStep> steps)
     {
         var dropped = steps.Where(step => step.Kind == StepKind.Drop).Select(step => step.Path).ToHashSet();
-        var indexes = Indexes.Where(index => !dropped.Contains(index.Table)
-            && !PathsOf(index).Any(column => dropped.Any(path => IsWithin(path, column))));
+        var indexes = Indexes.Where(index => !dropped.Contains(index.Table) && !dropped.Contains(index.Parent ?? "")
+            && !PathsOf(index).Any(column => dropped.Any(path => IsWithin(path, column) || IsWithin(column, path))));
         return Next(Without(Root, ""), indexes) with
         {
             Version = version,
@@ -154,13 +151,15 @@ internal sealed record TableCatalog(
     {
         var replaced = steps.Select(step => step.Path).ToHashSet();
         var kept = Root.Parts.Where(part => !replaced.Contains(part.Name));
+        var root = Root with { Parts = [.. kept, .. hidden.Root.Parts] };
+        var indexes = Indexes.Where(index => !replaced.Contains(index.Table) && index.FitsParent(root));
         return this with
         {
             Revision = Revision + 1,
             CompleteVersion = version,
-            Root = Root with { Parts = [.. kept, .. hidden.Root.Parts] },
+            Root = root,
             Tables = [.. Tables.Where(table => !replaced.Contains(table.Name)), .. hidden.Tables],
-            Indexes = [.. Indexes.Where(index => !replaced.Contains(index.Table)), .. hidden.Indexes],
+            Indexes = [.. indexes, .. hidden.Indexes],
             Steps = [.. Steps.Select(step => steps.Find(step.Equals) ?? step)],
             Removals = RemovalsOutside(replaced),
         };

@@ -3,21 +3,6 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>An index of a table.</summary>
-/// <param name="Table">The name of the table.</param>
-/// <param name="Columns">The stored names of its properties.</param>
-/// <param name="IsUnique">Whether it refuses duplicates.</param>
-/// <param name="Id">The prefix of its entries, once the catalog has it. Each build gets a new one.</param>
-internal sealed record TableIndex(string Table, ImmutableArray<string> Columns, bool IsUnique, long Id = 0)
-{
-    /// <summary>What identifies it, such as <c>orders:Stage,Due</c> or <c>users:Email:unique</c>.</summary>
-    public string Name { get; } = $"{Table}:{string.Join(',', Columns)}{(IsUnique ? ":unique" : "")}";
-
-    public static TableIndex Read(ref CompactReader from) => new(from.Text(), from.Texts(), from.Flag(), from.Number());
-
-    public void WriteTo(CompactWriter to) => to.Text(Table).Texts(Columns).Flag(IsUnique).Number(Id);
-}
-
 /// <summary>
 /// What a release declares, as data. A node sends it to the leader, which can add it to the catalog whatever its own
 /// release is.
@@ -146,6 +131,5 @@ internal sealed record TableSchema(
             ? shape.Parts.Length == (shape.Type == Shape.Map ? 2 : 1)
             : shape.Parts.DistinctBy(part => (part.Name, part.IsChoice)).Count() == shape.Parts.Length)
         && Root.Parts.All(part => GroupOf(part).Length > 0 || part is { Kind: ShapeKind.Collection, Type: Shape.Map })
-        && Indexes.All(index => !index.Table.Contains(':', StringComparison.Ordinal) && index.Columns.All(
-            name => TableCatalog.ColumnOf(Root.Find(index.Table), name) is { } column && KeyBytes.Supports(column)));
+        && Indexes.All(index => index.Fits(Root));
 }

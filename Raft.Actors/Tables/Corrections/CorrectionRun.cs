@@ -196,8 +196,9 @@ internal sealed class AssumedRows(CorrectionFile file)
 {
     private readonly Dictionary<UInt128, (long Line, int Row)> _latest = [];
 
-    /// <summary>For each unique value, the row that really has it, and the one that would have got it last.</summary>
-    private readonly Dictionary<long, UInt128> _freedBy = [], _takenBy = [];
+    /// <summary>For each value, the rows that have freed it, and the one that would have got it last.</summary>
+    private readonly Dictionary<long, HashSet<UInt128>> _freedBy = [];
+    private readonly Dictionary<long, UInt128> _takenBy = [];
 
     public void Add(CorrectionLine line, List<UInt128> rows, IEnumerable<UniqueValue> values)
     {
@@ -207,8 +208,8 @@ internal sealed class AssumedRows(CorrectionFile file)
         {
             if (value.IsTaken)
                 _takenBy[value.Hash] = rows[value.Row];
-            else
-                _freedBy.TryAdd(value.Hash, rows[value.Row]);
+            else if (!_freedBy.TryAdd(value.Hash, [rows[value.Row]]))
+                _freedBy[value.Hash].Add(rows[value.Row]);
         }
     }
 
@@ -216,9 +217,9 @@ internal sealed class AssumedRows(CorrectionFile file)
     public IEnumerable<UInt128> Rivals(IEnumerable<UniqueValue> values) =>
         from value in values
         where value.IsTaken
-        from rows in (Dictionary<long, UInt128>[])[_freedBy, _takenBy]
-        where rows.ContainsKey(value.Hash)
-        select rows[value.Hash];
+        from row in (_freedBy.GetValueOrDefault(value.Hash) ?? [])
+            .Concat(_takenBy.TryGetValue(value.Hash, out var taker) ? [taker] : [])
+        select row;
 
     /// <summary>The latest state of those of some rows that have changed, or null if none has.</summary>
     public Correction? Of(IEnumerable<UInt128> rows)

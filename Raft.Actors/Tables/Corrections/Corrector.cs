@@ -54,19 +54,17 @@ internal sealed class Corrector(
         return $"{row.Given} has other values than \"before\": {string.Join("; ", values)}";
     }
 
-    /// <summary>The values of a row in an index.</summary>
-    private static byte[] ValuesOf(JsonElement? row, Shape[] columns)
-    {
-        var to = new CompactWriter();
-        foreach (var column in row is null ? [] : columns)
-            to.Key(row!.Value.TryGetProperty(column.Name, out var value) ? value : default, column);
-        return to.Written.ToArray();
-    }
+    private static IndexValues ValuesOf(CheckedRow row, JsonElement? state) =>
+        new(CorrectionCheck.BytesOf(row.Given.Key), state ?? default);
 
-    /// <summary>The unique indexes in which a row moves.</summary>
-    private static IEnumerable<(TableIndex Index, Shape[] Columns)> MovesOf(CheckedRow row) =>
-        row.Table.Indexes.Where(one => one.Index.IsUnique
-            && !ValuesOf(row.Before, one.Columns).AsSpan().SequenceEqual(ValuesOf(row.After, one.Columns)));
+    /// <summary>The values that a row has in one of its states, and not in the other.</summary>
+    private static IEnumerable<(TableIndex Index, IndexValue Value)> OnlyIn(CheckedRow row, bool isAfter) =>
+        from one in row.Table.Indexes
+        where one.Index.HasRules
+        let before = ValuesOf(row, row.Before).In(one.Index, one.Columns)
+        let after = ValuesOf(row, row.After).In(one.Index, one.Columns)
+        from value in isAfter ? IndexValues.Except(after, before) : IndexValues.Except(before, after)
+        select (one.Index, value);
 
     private CorrectionAnswer Answer(RowChanges savepoint)
     {
@@ -106,6 +104,7 @@ internal sealed class Corrector(
     {
         foreach (var row in _request.Assumed?.Rows ?? [])
             Assume(row);
+        tables.References.Forget();
         var found = rows.ConvertAll(Find);
         var conflict = found.Find(one => !StoredJson.AreEqual(one.Json, one.Row.Before));
         var changed = found.FindAll(one => !StoredJson.AreEqual(one.Row.Before, one.Row.After, isExact: true));
@@ -122,19 +121,19 @@ internal sealed class Corrector(
                 : new(CorrectionOutcome.Conflict, Describe(conflict));
 
         // Rows may swap the values of a unique index, so all of them free theirs first.
-        foreach (var (row, old, _) in changed.Where(one => one.Old is not null))
-            new IndexEntries(tables, row.Table with { Indexes = [.. MovesOf(row)] }, row.Name)
-                .Replace(TableRow.Of(old!), null);
+        foreach (var (row, _, json) in changed)
+            new IndexEntries(tables, row.Table, row.Name).Free(ValuesOf(row, json), ValuesOf(row, row.After));
         foreach (var (row, old, _) in changed)
         {
             if (row.Value is null)
-                row.Access.Remove(row.Key);
+                row.Access.Remove(row.Key, cascades: false);
             else if (_request.Lines[0].IsUndo)
                 tables.Replace(row.Table, row.Name, old, StoredFormOf(row.Given, row.Table));
             else
                 row.Access.Set(row.Key, row.Value);
         }
 
+        tables.CheckReferences();
         Receipts.Undo(tables.Rows, _request.Lines[0].Receipt);
         receipt.Keep(default);
         tables.CheckSize(more: 1024);           // the name and the reply
@@ -160,16 +159,43 @@ internal sealed class Corrector(
         ? new(tables.Catalog.Revision, CorrectionCheck.BytesOf(row.Key), CorrectionCheck.Complete(after, table))
         : null;
 
-    private List<UniqueValue> UniqueValuesOf(List<CheckedRow> rows) =>
-    [
-        .. from row in rows.Index()
-           from move in MovesOf(row.Item)
-           from isTaken in (bool[])[false, true]
-           let json = isTaken ? row.Item.After : row.Item.Before
-           where json is not null
-           let value = new CompactWriter().Number(order.Shard).Number(move.Index.Id).Raw(ValuesOf(json, move.Columns))
-           select new UniqueValue(row.Index, (long)CorrectionJson.HashOf(value), isTaken),
-    ];
+    /// <summary>
+    /// What later lines of a dry run must know of these rows. A parent that comes or goes frees its key for the
+    /// children that take it, and a child that comes or goes does the same for the removal of its parent.
+    /// </summary>
+    private List<UniqueValue> UniqueValuesOf(List<CheckedRow> rows)
+    {
+        var all = new List<UniqueValue>();
+        foreach (var (at, row) in rows.Index())
+        {
+            foreach (var (isAfter, (index, value)) in ((bool[])[false, true]).SelectMany(
+                isAfter => OnlyIn(row, isAfter), ValueTuple.Create))
+            {
+                if (index.IsUnique)
+                    Add(value.Bytes, isTaken: isAfter);
+                if (index.Parent is not null)
+                    AddLink(index, value.Key, isParent: false, needsOthers: isAfter);
+            }
+
+            foreach (var reference in row.Before is null != row.After is null ? row.Table.Referrers : [])
+                AddLink(reference, row.Table.KeyIn(row.Name), isParent: true, needsOthers: row.After is null);
+
+            void AddLink(TableIndex reference, ReadOnlyMemory<byte> key, bool isParent, bool needsOthers)
+            {
+                Add(Link(isParent), isTaken: false);
+                if (needsOthers)
+                    Add(Link(!isParent), isTaken: true);
+
+                ReadOnlySpan<byte> Link(bool ofParent) =>
+                    new CompactWriter().Number(0).Text(reference.Parent!).Flag(ofParent).Raw(key.Span).Written.Span;
+            }
+
+            void Add(ReadOnlySpan<byte> value, bool isTaken) => all.Add(
+                new(at, (long)CorrectionJson.HashOf(new CompactWriter().Number(order.Shard).Raw(value)), isTaken));
+        }
+
+        return all;
+    }
 
     /// <summary>A row of the line, with what is stored under its key.</summary>
     private sealed record FoundRow(CheckedRow Row, Row? Old, JsonElement? Json);

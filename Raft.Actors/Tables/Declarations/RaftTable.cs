@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
 
 namespace Raft.Actors.Machines;
 
@@ -58,7 +59,7 @@ public sealed class RaftTable<TKey, TRow> : RaftTable
     /// <exception cref="CommandFailedException">A unique index has its values, or a limit is exceeded.</exception>
     public void Set(TKey key, TRow row) => Access.Set(key, row);
 
-    /// <summary>Removes a row. Returns whether there was one.</summary>
+    /// <summary>Removes a row, with the rows that refer to it by a cascade. Returns whether there was one.</summary>
     public bool Remove(TKey key) => Access.Remove(key);
 
     /// <summary>Removes a row, and gets it. Returns whether there was one.</summary>
@@ -84,16 +85,87 @@ public sealed class RaftTable<TKey, TRow> : RaftTable
     public RaftRange<(T1, T2), RaftItem<TKey, TRow>> Seek<T1, T2>(
         Expression<Func<TRow, T1>> first, Expression<Func<TRow, T2>> second) => Range<(T1, T2)>(first, second);
 
-    /// <inheritdoc cref="Seek{T1, T2}"/>
+    /// <summary>Returns the rows as a range, sorted by a compound index and then by key.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
     public RaftRange<(T1, T2, T3), RaftItem<TKey, TRow>> Seek<T1, T2, T3>(
         Expression<Func<TRow, T1>> first, Expression<Func<TRow, T2>> second, Expression<Func<TRow, T3>> third) =>
         Range<(T1, T2, T3)>(first, second, third);
 
-    /// <inheritdoc cref="Seek{T1, T2}"/>
+    /// <summary>Returns the rows as a range, sorted by a compound index and then by key.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
     public RaftRange<(T1, T2, T3, T4), RaftItem<TKey, TRow>> Seek<T1, T2, T3, T4>(
         Expression<Func<TRow, T1>> first, Expression<Func<TRow, T2>> second, Expression<Func<TRow, T3>> third,
         Expression<Func<TRow, T4>> fourth) => Range<(T1, T2, T3, T4)>(first, second, third, fourth);
 
+    /// <summary>
+    /// Returns the rows as a range, sorted by the items of a collection and then by key:
+    /// <c>Seek(article =&gt; article.Tags).At("raft")</c>. A row comes once, at its lowest item in the range.
+    /// </summary>
+    /// <param name="items">Names a collection with a <see cref="RaftIndexAttribute"/>. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    [OverloadResolutionPriority(1)]
+    public RaftRange<TItem, RaftItem<TKey, TRow>> Seek<TItem>(Expression<Func<TRow, IRaftCollection<TItem>?>> items) =>
+        Range<TItem>(items);
+
+    /// <summary>Returns the rows as a range, sorted by a compound index that begins with a collection.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    [OverloadResolutionPriority(1)]
+    public RaftRange<(T1, T2), RaftItem<TKey, TRow>> Seek<T1, T2>(
+        Expression<Func<TRow, IRaftCollection<T1>?>> items, Expression<Func<TRow, T2>> second) =>
+        Range<(T1, T2)>(items, second);
+
+    /// <summary>Returns the rows as a range, sorted by a compound index that begins with a collection.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    [OverloadResolutionPriority(1)]
+    public RaftRange<(T1, T2, T3), RaftItem<TKey, TRow>> Seek<T1, T2, T3>(
+        Expression<Func<TRow, IRaftCollection<T1>?>> items, Expression<Func<TRow, T2>> second,
+        Expression<Func<TRow, T3>> third) => Range<(T1, T2, T3)>(items, second, third);
+
+    /// <summary>Returns the rows as a range, sorted by a compound index that begins with a collection.</summary>
+    /// <exception cref="ArgumentException">No <see cref="RaftIndexAttribute"/> names these properties.</exception>
+    [OverloadResolutionPriority(1)]
+    public RaftRange<(T1, T2, T3, T4), RaftItem<TKey, TRow>> Seek<T1, T2, T3, T4>(
+        Expression<Func<TRow, IRaftCollection<T1>?>> items, Expression<Func<TRow, T2>> second,
+        Expression<Func<TRow, T3>> third, Expression<Func<TRow, T4>> fourth) =>
+        Range<(T1, T2, T3, T4)>(items, second, third, fourth);
+
+    /// <summary>Returns the rows as a range, sorted by a part of their key and then by the whole key.</summary>
+    /// <param name="part">Names a part of the key that has an index or a reference. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    public RaftRange<TPart, RaftItem<TKey, TRow>> SeekKey<TPart>(Expression<Func<TKey, TPart?>> part) =>
+        Range<TPart>(Access.Seek([part], IndexKind.OfKey));
+
+    /// <summary>
+    /// Returns the rows as a range of the words in a text, whatever their case. <c>At("raft log")</c> keeps the rows
+    /// that have all these words, sorted by key. For <c>StartingWith("raft lo")</c>, the last word can go on.
+    /// </summary>
+    /// <param name="text">Names a string with <see cref="RaftIndexAttribute.Words"/>. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    public RaftRange<string, RaftItem<TKey, TRow>> SeekWords(Expression<Func<TRow, string?>> text) =>
+        Range<string>(Access.Seek([text], IndexKind.Words));
+
+    /// <summary>
+    /// Returns each value of an indexed property with the number of its rows, in the order of the index. It reads one
+    /// row for each value, and counts the others.
+    /// </summary>
+    /// <param name="property">Names a property with a <see cref="RaftIndexAttribute"/>. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    public IEnumerable<RaftItem<TProperty, int>> CountBy<TProperty>(Expression<Func<TRow, TProperty?>> property) =>
+        Counts<TProperty>(property);
+
+    /// <summary>Returns each item of an indexed collection with the number of rows that have it.</summary>
+    /// <param name="items">Names a collection with a <see cref="RaftIndexAttribute"/>. It is never run.</param>
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    [OverloadResolutionPriority(1)]
+    public IEnumerable<RaftItem<TItem, int>> CountBy<TItem>(Expression<Func<TRow, IRaftCollection<TItem>?>> items) =>
+        Counts<TItem>(items);
+
+    private static TableRange<TBound, RaftItem<TKey, TRow>> Range<TBound>(TableScan all) =>
+        new(all, static (scan, position) => scan.ItemAt<TKey, TRow>(position));
+
     private TableRange<TBound, RaftItem<TKey, TRow>> Range<TBound>(params LambdaExpression[] properties) =>
-        new(Access.Seek(properties), static (scan, position) => scan.ItemAt<TKey, TRow>(position));
+        Range<TBound>(Access.Seek(properties));
+
+    private IEnumerable<RaftItem<T, int>> Counts<T>(LambdaExpression property) =>
+        Access.Seek([property]).Counts().Select(one => new RaftItem<T, int>((T)one.Value, checked((int)one.Count)));
 }

@@ -69,12 +69,14 @@ internal sealed class RowConverter
 
     /// <summary>The old record for a row that a handler sets.</summary>
     /// <param name="tables">The transaction.</param>
+    /// <param name="key">The JSON of its key.</param>
     /// <param name="replaced">The stored row with that key, or null.</param>
     /// <param name="row">The new record.</param>
-    public object Back(TableTransaction tables, Row? replaced, object row)
+    public object Back(TableTransaction tables, byte[] key, Row? replaced, object row)
     {
         var wanted = StoredJson.Parse(Format.WriteValue(row, _table.RowType));
-        Indexes.CheckWrite(tables, () => replaced is null ? null : NewForm(tables, replaced), wanted);
+        Indexes.CheckWrite(
+            tables, () => new(key, (replaced is null ? null : NewForm(tables, replaced)) ?? default), new(key, wanted));
 
         // After an activation no earlier release can return, so none needs what the migration discards.
         var before = replaced is null || tables.PhaseOf(_table.MigratesAt) == MigrationPhase.Activated

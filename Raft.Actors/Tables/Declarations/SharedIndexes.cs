@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Collections;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -16,7 +16,7 @@ internal sealed class SharedIndexes
     private readonly Func<object, object?> _tryConvert;
 
     /// <summary>The indexes that both records have, with the members that they sort by.</summary>
-    private readonly List<(TableIndex Index, bool WasUnique, StoredMember[] Old, StoredMember[] New)> _shared;
+    private readonly List<(TableIndex Index, bool HadRules, DeclaredIndex Old, DeclaredIndex New)> _shared;
 
     private volatile Pass _pass = new();
 
@@ -30,19 +30,19 @@ internal sealed class SharedIndexes
         [
             .. from own in table.Indexes
                from old in former.Indexes.Where(one => LayoutOf(former, one.Index) == LayoutOf(table, own.Index))
-               select (own.Index, old.Index.IsUnique, old.Members, own.Members),
+               select (own.Index, old.Index.Enforces(own.Index), old.Declared, own.Declared),
         ];
 
-        static string LayoutOf(TableAccess table, TableIndex index) => string.Join(
-            ',', index.Columns.Select(name => TableCatalog.LayoutOf(TableCatalog.ColumnOf(table.Shape, name))));
+        static (string, IndexKind, string) LayoutOf(TableAccess table, TableIndex index) =>
+            (index.Order, index.Kind, string.Join(',', index.ValuesIn(table.Shape).Select(TableCatalog.LayoutOf)));
     }
 
     /// <summary>The lists whose order the switch does not change: see <see cref="TableStep.KeptLists"/>.</summary>
-    public IEnumerable<string> Lists => _shared.Select(one => string.Join(',', one.Index.Columns));
+    public IEnumerable<string> Lists => _shared.Select(one => one.Index.Order);
 
     /// <summary>The indexes of the new record that no stored one can stand for.</summary>
-    public IEnumerable<TableIndex> Waiting => _table.Indexes.Select(one => one.Index)
-        .Where(index => !_shared.Exists(one => one.Index == index && (one.WasUnique || !index.IsUnique)));
+    public IEnumerable<TableIndex> Waiting =>
+        _table.Indexes.Select(one => one.Index).Where(index => !IsEnforced(index));
 
     /// <summary>Whether this node has checked all rows, or has found one whose value changes.</summary>
     public bool IsChecked => _shared.Count == 0 || _pass is { IsComplete: true } or { Changed: not null };
@@ -101,34 +101,44 @@ internal sealed class SharedIndexes
         CheckTrusted(tables);
     }
 
-    /// <summary>Refuses a write unless each unique index of the new record can judge it.</summary>
-    /// <param name="tables">The transaction.</param>
-    /// <param name="before">Returns the JSON of the replaced row in the new form, or null.</param>
-    /// <param name="next">That of the new row.</param>
-    public void CheckWrite(TableTransaction tables, Func<JsonElement?> before, JsonElement next)
+    /// <exception cref="CommandFailedException">No stored index keeps the rules of this one.</exception>
+    public void CheckRules(TableTransaction tables, TableIndex index)
     {
-        foreach (var index in _table.Indexes.Select(one => one.Index).Where(one => one.IsUnique))
+        if (!IsEnforced(index))
+            throw tables.Pause($"the index {index.Name} cannot be used", _table.MigratesAt);
+        CheckTrusted(tables);
+    }
+
+    /// <summary>Refuses a write unless each unique index and reference of the new record can judge it.</summary>
+    /// <param name="tables">The transaction.</param>
+    /// <param name="before">Returns the replaced row in the new form, or none.</param>
+    /// <param name="next">The new row.</param>
+    public void CheckWrite(TableTransaction tables, Func<IndexValues> before, IndexValues next)
+    {
+        foreach (var index in _table.Indexes.Select(one => one.Index).Where(one => one.HasRules))
         {
-            if (_shared.Exists(one => one.Index == index && one.WasUnique))
+            if (IsEnforced(index))
                 CheckTrusted(tables);
-            else if (!IsJudgedByCopy(tables) && index.Columns.All(name => ValueOf(next, name) is not null)
-                && before() is var old
-                && !index.Columns.All(name => StoredJson.AreEqual(ValueOf(old, name), ValueOf(next, name))))
+            else if ((index.Parent is not null || !IsJudgedByCopy(tables)) && HasNewValue(index))
                 throw tables.Pause($"the index {index.Name} takes no new value", _table.MigratesAt);
         }
 
-        static JsonElement? ValueOf(JsonElement? row, string name) =>
-            row?.TryGetProperty(name, out var value) == true && value.ValueKind != JsonValueKind.Null ? value : null;
+        bool HasNewValue(TableIndex index)
+        {
+            Shape[] columns = [.. index.ValuesIn(_table.Shape).OfType<Shape>()];
+            return Array.FindAll(next.In(index, columns), value => !value.HasNull) is [_, ..] values
+                && IndexValues.Except(values, before().In(index, columns)) is [_, ..];
+        }
     }
 
     /// <summary>How the function has changed the value of a shared index in a row, or null.</summary>
     public string? ChangeOf(object old, object row)
     {
-        foreach (var (index, _, before, after) in _shared)
+        foreach (var (index, _, before, after) in _shared.Where(one => !one.Index.Is(IndexKind.OfKey)))
         {
-            for (var at = 0; at < before.Length; at++)
+            for (var at = 0; at < index.Columns.Length; at++)
             {
-                if (!SortAlike(index.Columns[at], before[at].Field.GetValue(old), after[at].Field.GetValue(row)))
+                if (!SortAlike(index, at, before.ValueIn(old, at), after.ValueIn(row, at)))
                     return $"its migration changes {index.Columns[at]}, so a search would use the old value. Remove "
                         + $"that [RaftIndex] from {_former.RowType.Name}, so that searches wait for the switch";
             }
@@ -136,6 +146,8 @@ internal sealed class SharedIndexes
 
         return null;
     }
+
+    private bool IsEnforced(TableIndex index) => _shared.Exists(one => one.Index == index && one.HadRules);
 
     /// <summary>
     /// A complete copy has the index. And without a way back, commands must be able to free a stuck one.
@@ -187,9 +199,21 @@ internal sealed class SharedIndexes
     }
 
     /// <summary>Whether an index has the same bytes for the values of a property in both forms.</summary>
-    private bool SortAlike(string column, object? old, object? next) =>
-        _former.BytesOf(old, TableCatalog.ColumnOf(_former.Shape, column)!)
-            .SequenceEqual(_table.BytesOf(next, TableCatalog.ColumnOf(_table.Shape, column)!));
+    private bool SortAlike(TableIndex index, int column, object? old, object? next)
+    {
+        var (before, after) = (ShapeIn(_former), ShapeIn(_table));
+        return column == 0 && index.Is(IndexKind.Items)
+            ? ItemsOf(_former, old, before).SetEquals(ItemsOf(_table, next, after))
+            : _former.BytesOf(old, before, index).SequenceEqual(_table.BytesOf(next, after, index));
+
+        Shape ShapeIn(TableAccess table) => index.ValuesIn(table.Shape).ElementAt(column)!;
+
+        HashSet<string> ItemsOf(TableAccess table, object? items, Shape shape) =>
+        [
+            .. from object? item in (IEnumerable?)items ?? Array.Empty<object>()
+               select Convert.ToBase64String(table.BytesOf(item, shape, index)),
+        ];
+    }
 
     /// <summary>One pass through all rows. A step that outlives it changes nothing that is still read.</summary>
     private sealed class Pass

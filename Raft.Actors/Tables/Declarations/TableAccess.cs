@@ -12,7 +12,7 @@ namespace Raft.Actors.Machines;
 /// <param name="indexes">Its indexes, by <see cref="DeclaredIndex.Name"/>.</param>
 internal sealed class TableAccess(
     TableRelease release, Shape shape, Type keyType, Type rowType,
-    Dictionary<string, (TableIndex Index, StoredMember[] Members)> indexes)
+    Dictionary<string, (TableIndex Index, DeclaredIndex Declared)> indexes)
 {
     private readonly bool _hasEnumKey = KeyOrder.HasEnum(keyType);
 
@@ -22,7 +22,7 @@ internal sealed class TableAccess(
 
     public Type RowType => rowType;
 
-    public IReadOnlyCollection<(TableIndex Index, StoredMember[] Members)> Indexes => indexes.Values;
+    public IReadOnlyCollection<(TableIndex Index, DeclaredIndex Declared)> Indexes => indexes.Values;
 
     /// <summary>Whether this is the form that a migration replaces.</summary>
     public bool IsFormer { get; init; }
@@ -56,6 +56,10 @@ internal sealed class TableAccess(
             : throw tables.Pause($"the table {Name} refuses requests", MigratesAt);
     }
 
+    /// <summary>The <see cref="Converter"/>, as long as the rows are stored in their old form.</summary>
+    public RowConverter? ConverterIn(TableTransaction tables) =>
+        FormIn(tables.Catalog) == TableForm.Converted && !IsHiddenIn(tables) ? Converter : null;
+
     public long Count() => Current.SizeOf(BoundIn(Current).Stored).Rows;
 
     public bool Contains(object key) => Look(Current, key).Old is not null;
@@ -78,9 +82,11 @@ internal sealed class TableAccess(
                 + "first"));
         if (old is null)
             Sequence?.Adds(tables, (long)key);
+        if (tables.Copying is null)
+            release.References.CheckSet(tables, this);
         var converter = ConverterIn(tables);
         var (stored, table) = (converter?.Former ?? this, BoundIn(tables));
-        var value = converter?.Back(tables, old, row) ?? row;
+        var value = converter?.Back(tables, json, old, row) ?? row;
         var written = stored.Store(tables, table, name, json, old, value);
         if (tables.Copying is null
             && (stored.NewFault(tables, table, old, (key, json), (value, written))
@@ -91,7 +97,9 @@ internal sealed class TableAccess(
         tables.Writes(stored.Shape, old, row);
     }
 
-    public bool Remove(object key)
+    /// <param name="key">The key of the row.</param>
+    /// <param name="cascades">False for a correction, which names each row that it removes.</param>
+    public bool Remove(object key, bool cascades = true)
     {
         var tables = ToChange();
         var (name, old) = Find(tables, key);
@@ -101,7 +109,6 @@ internal sealed class TableAccess(
             return false;
         }
 
-        Sequence?.Uses(tables, (long)key);
         var table = BoundIn(tables);
         if (!table.Row.KnowsAll)
             Project(tables, table.Complete(TableRow.Of(old)), table.Row, (record, path) =>
@@ -110,24 +117,35 @@ internal sealed class TableAccess(
                 if (ConverterIn(tables) is not null)
                     tables.RemovesHidden(rowType, path);    // the handler would move the row in its new form
             });
-        tables.Replace(table, name, old, null);
+        Delete(tables, old, cascades && tables.Copying is null);
         return true;
     }
 
-    public TableScan Seek(LambdaExpression[] property)
+    /// <summary>Removes a stored row that no handler has got.</summary>
+    public void Delete(TableTransaction tables, Row row, bool cascades)
+    {
+        Sequence?.Uses(tables, (long)KeyIn(tables, row));
+        tables.Replace(BoundIn(tables), row, row, null);
+        if (cascades)
+            release.References.Cascade(tables, this, row);
+    }
+
+    /// <param name="property">The properties of an index, or none for the order of the keys.</param>
+    /// <param name="kind">Whether they are of the key, or that of an index of words.</param>
+    public TableScan Seek(LambdaExpression[] property, IndexKind kind = IndexKind.Plain)
     {
         var (tables, table) = (Current, BoundIn(Current));
         if (property.Length == 0)
-            return new(this, tables, table.Stored.Prefix, []);
-        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property)).Index
-            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property), nameof(property));
+            return new(this, tables, null);
+        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
+            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property));
         ConverterIn(tables)?.Indexes.CheckSearch(tables, wanted);
 
         // An index that becomes unique is built anew, and the old one has the same order.
-        var index = table.Indexes.Select(one => one.Index).Where(one => one.Columns.SequenceEqual(wanted.Columns))
+        var index = table.Indexes.Select(one => one.Index).Where(one => one.Order == wanted.Order)
             .MinBy(one => (tables.BuildOf(one) is not null, one.Name != wanted.Name))!;
         return tables.BuildOf(index) is not { } build
-            ? new(this, tables, KeyBytes.PrefixOf(index.Id), index.Columns)
+            ? new(this, tables, index)
             : throw tables.Fail(TableFailure.NotNow(build.IsStuck
                 ? $"the index {index.Name} could not be built: see raft status"
                 : $"the index {index.Name} is being built: {build.RowsDone} of {Count()} rows are done"));
@@ -136,9 +154,22 @@ internal sealed class TableAccess(
     /// <summary>The <see cref="KeyBytes"/> of a bound.</summary>
     /// <param name="bound">The bound.</param>
     /// <param name="own">The shape of what it is compared with. A property can give an enum other names.</param>
+    /// <param name="index">The index that it is for, or null.</param>
     /// <param name="values">Gets the start of the bound and of each value in it that is not null.</param>
-    public ReadOnlySpan<byte> BytesOf(object? bound, Shape own, List<(int Start, Shape Shape)>? values = null) =>
-        WriteBound(new CompactWriter(), bound, own, values).Written.Span;
+    public ReadOnlySpan<byte> BytesOf(
+        object? bound, Shape own, TableIndex? index, List<(int Start, Shape Shape)>? values = null) =>
+        WriteBound(new CompactWriter(), bound, own, index, values).Written.Span;
+
+    /// <summary>Reads the first of a row's values in an index.</summary>
+    public object ValueOf(TableTransaction tables, TableIndex index, IndexValue value)
+    {
+        var own = index.ValuesIn(shape).First()!;
+        var stored = Array.Find(BoundIn(tables).Indexes, one => one.Index.Id == index.Id).Columns[0];
+        var json = Project(tables, StoredJson.BytesOf(value.First).ToArray(), new(stored, own), tables.MeetsHidden);
+        return release.Format.Read("", json, own.Source!) is var read && read.Value is not null
+            ? read.Value
+            : throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read {index.Name}: {read.Problem}"));
+    }
 
     /// <summary>A row as this form writes it, whatever nulls it has.</summary>
     public JsonElement JsonOf(object row) =>
@@ -223,19 +254,23 @@ internal sealed class TableAccess(
         }
     }
 
-    private CompactWriter WriteBound(CompactWriter to, object? value, Shape own, List<(int, Shape)>? values)
+    private CompactWriter WriteBound(
+        CompactWriter to, object? value, Shape own, TableIndex? index, List<(int, Shape)>? values)
     {
         if (value is null)
             return to.Byte(KeyBytes.Null);
         values?.Add((to.Written.Length, own));
+        if (index?.Folds(own) == true)
+            return to.TextKey(IndexedText.Fold((string)value));
         if (own.Kind == ShapeKind.Atom)
-            return to.Key(StoredJson.Parse(release.Format.WriteValue(value, own.Source!)), own);
+            return to.UsualKey(value, own)
+                ?? to.Key(StoredJson.Parse(release.Format.WriteValue(value, own.Source!)), own);
         to.Byte(KeyBytes.NotNull);
         if (own.Kind == ShapeKind.Enum)
             return to.Characters(own.Parts.FirstOrDefault(one => one.CodeName == $"{value}")?.Name ?? $"{value}")
                 .Byte(0);
         foreach (var (member, part) in StoredRecord.Of(value.GetType()).Members.Zip(own.Parts))
-            WriteBound(to, member.Field.GetValue(value), part, values);
+            WriteBound(to, member.Field.GetValue(value), part, index, values);
         return to;
     }
 
@@ -265,9 +300,6 @@ internal sealed class TableAccess(
             _ => false,
         };
 
-    private RowConverter? ConverterIn(TableTransaction tables) =>
-        FormIn(tables.Catalog) == TableForm.Converted && !IsHiddenIn(tables) ? Converter : null;
-
     private (Row Key, Row? Old) Look(TableTransaction tables, object key)
     {
         var found = Find(tables, key);
@@ -275,7 +307,7 @@ internal sealed class TableAccess(
         return found;
     }
 
-    private (Row Key, Row? Old) Find(TableTransaction tables, object key)
+    public (Row Key, Row? Old) Find(TableTransaction tables, object key)
     {
         ArgumentNullException.ThrowIfNull(key);
         var table = BoundIn(tables);

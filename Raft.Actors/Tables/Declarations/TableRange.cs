@@ -8,6 +8,8 @@ namespace Raft.Actors.Machines;
 internal sealed class TableRange<TBound, TItem>(TableScan scan, Func<TableScan, Row, TItem> itemAt)
     : RaftRange<TBound, TItem>
 {
+    public TableScan Scan => scan;
+
     public override RaftRange<TBound, TItem> Descending() => With<TBound>(scan with { IsDescending = true });
 
     public override RaftPage<TItem> Page(int size, string? token = null)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text;
+using static Raft.Actors.Machines.StoredIndexes;
 
 namespace Raft.Actors.Machines;
 
@@ -11,8 +12,6 @@ internal sealed record OnceKey(OnceIds Ids, long KeepMs);
 internal sealed class TableRelease(Handlers handlers)
 {
     private const int MaxNameLength = 64, MaxOnceHours = 10 * 366 * 24;
-
-    private const string KeyRule = $"{KeyOrder.Rule}, without a JsonConverter or [Flags]";
 
     private readonly List<TableAccess> _tables = [], _formers = [];
     private readonly List<string> _unrelated = [], _revived = [];
@@ -31,8 +30,16 @@ internal sealed class TableRelease(Handlers handlers)
     /// <summary>Returns the code of a command that no catalog has, or null. The TestKit seeds with it.</summary>
     public Func<string, Action?>? Undeclared { get; set; }
 
+    public DeclaredReferences References { get; } = new();
+
+    /// <summary>The jobs, by the names of their commands.</summary>
+    public Dictionary<string, DeclaredJob> Jobs { get; } = [];
+
     /// <summary>The tables that this release reads and writes when its steps up to a version are complete.</summary>
     public IEnumerable<TableAccess> StoredAt(int completeVersion) => Migrations.StoredAt(completeVersion, _tables);
+
+    /// <summary>The table that handlers know by a name, or null.</summary>
+    public TableAccess? TableOf(string name) => _tables.Find(table => table.Name == name);
 
     /// <summary>The shape of a type in this release. It is thread-safe.</summary>
     public Shape ShapeOf(Type type) => ShapeDescriber.ForCatalog(Format, type);
@@ -69,16 +76,12 @@ internal sealed class TableRelease(Handlers handlers)
         Require(
             !HasSwappableTuple(row),
             $"The rows of {name} are tuples whose elements a later release could swap unnoticed. Use a record");
-        if (IndexedMembers.ProblemOf(row) is { } problem)
+        if (IndexedMembers.ProblemOf(row, key) is { } problem)
             throw new InvalidOperationException(problem);
-        var indexes = IndexedMembers.Of(row).ToDictionary(index => index.Name, index =>
-            (new TableIndex(name, [.. index.Members.Select(Indexed)], index.IsUnique), index.Members));
+        var indexes = IndexedMembers.Of(row, key)
+            .ToDictionary(index => index.Name, index => (StoredForm(table, index), index));
         all.Add(new TableAccess(this, table, key, row, indexes) { IsFormer = all == _formers });
         return all[^1];
-
-        string Indexed(StoredMember member) => ColumnOf(table, member) is { } column && IsKey(column)
-            ? column.Name
-            : throw new InvalidOperationException($"{row.Name}.{member.Declared.Name} cannot have an index. {KeyRule}");
     }
 
     public void AddUnrelated(string path)
@@ -122,7 +125,8 @@ internal sealed class TableRelease(Handlers handlers)
     {
         foreach (var table in _tables)
         {
-            foreach (var (on, mark) in MemberMarks.Of<RaftIndexAttribute>(table.RowType))
+            foreach (var (on, mark) in
+                new[] { table.RowType, table.Shape.Parts[0].Source }.SelectMany(MemberMarks.Of<RaftIndexAttribute>))
                 Require(
                     !mark.Unique,
                     $"The index of {on ?? string.Join(", ", mark.Properties)} in {table.Name} is Unique, but a shard "
@@ -148,6 +152,7 @@ internal sealed class TableRelease(Handlers handlers)
         ImmutableArray<TableStep> steps = [.. _steps.Concat(Migrations.Steps()).OrderBy(step => step.Version)];
         CheckVersions([.. steps.Select(step => step.Version).Distinct()], oldest);
         Migrations.Check(_tables, _formers, _steps);
+        References.Close(_tables);
         var schema = Migrations.Versions.Prepend(0).Aggregate(default(TableSchema), Stage)!;
         var first = schema.At(0).Root.WithPaths().Select(part => part.Path).ToHashSet();
         foreach (var path in _unrelated)
@@ -178,8 +183,11 @@ internal sealed class TableRelease(Handlers handlers)
             var lines = _firstDefaults.Where(line => root.WithPaths().Any(part => part.Path == line.Key)
                 || !_tables.Concat(_formers).Any(table =>
                     table.Shape.WithPaths(table.Name).Any(part => part.Path == line.Key)));
+            // A reference begins with the switch that gives its parents their keys.
+            var indexes = tables.SelectMany(table => table.Indexes.Select(one => one.Index)).Select(index =>
+                index.FitsParent(root) ? index : new(index.Table, index.Columns, index.IsUnique, Kind: index.Kind));
             return new(
-                root, [.. tables.SelectMany(table => table.Indexes.Select(one => one.Index))],
+                root, [.. indexes],
                 [.. OnceKeys.Values.Select(one => one.Ids.Path)], [.. _unrelated.Select(Shape.WithoutKeyMarks)], oldest,
                 steps)
             {
@@ -221,16 +229,6 @@ internal sealed class TableRelease(Handlers handlers)
         (row.IsAssignableTo(typeof(ITuple)) && row.GenericTypeArguments.CountBy(type => type).Any(one => one.Value > 1))
         || row.GenericTypeArguments.Any(HasSwappableTuple);
 
-    private static bool IsKey(Shape shape) =>
-        KeyOrder.Exists(shape.Source!) && KeyBytes.Supports(shape) && !shape.Flatten().Any(HasAliases);
-
-    // Which of two names of one number gets written can change with the next member.
-    private static bool HasAliases(Shape shape) =>
-        shape.Kind == ShapeKind.Enum && Enum.GetNames(shape.Source!).Length != shape.Parts.Length;
-
-    private static Shape? ColumnOf(Shape table, StoredMember member) => TableCatalog.VariantsOf(table)
-        .SelectMany(variant => variant.Parts).FirstOrDefault(part => part.CodeName == member.Declared.Name);
-
     private Shape Describe(HandledType message)
     {
         var shape = Checked(message.Type, message.Type.Name);
@@ -271,24 +269,28 @@ internal sealed class TableRelease(Handlers handlers)
                 + "command itself");
     }
 
-    /// <summary>A unique index must never be ignored. Another table's row may be copied into this one.</summary>
+    /// <summary>A unique index or a reference must never be ignored. Another table's row may be copied here.</summary>
     private void CheckUniqueMarks(Shape table)
     {
         var rows = _tables.Concat(_formers).Select(one => one.RowType).ToList();
         foreach (var type in RecordsIn(table))
         {
-            var own = table.Parts[1].Source!;
-            var enforced = (type.IsAssignableTo(own) ? [own] : rows.Where(type.IsAssignableTo))
-                .SelectMany(MemberMarks.Of<RaftIndexAttribute>);
+            var (key, own) = (table.Parts[0].Source!, table.Parts[1].Source!);
+            var enforced = (type.IsAssignableTo(own) ? [own] : rows.Where(type.IsAssignableTo)).SelectMany(RulesOf)
+                .Concat(type == key ? RulesOf(key).Where(rule => !rule.Contains(',', StringComparison.Ordinal)) : []);
             Require(
-                !Unique(MemberMarks.WithInterfaces<RaftIndexAttribute>(type)).Except(Unique(enforced)).Any(),
-                $"The table {table.Name} would ignore a unique [RaftIndex] of {type.Name}. Only the properties of "
-                + $"{own.Name} itself can have an index: declare it there, or remove it");
+                !type.GetInterfaces().Append(type).SelectMany(RulesOf).Except(enforced).Any(),
+                $"The table {table.Name} would ignore a unique [RaftIndex] or a [RaftReferences] of {type.Name}. Only "
+                + $"{own.Name} itself can declare those: name the property's path there, or remove the attribute");
         }
 
-        static IEnumerable<string> Unique(IEnumerable<(string? On, RaftIndexAttribute Mark)> marks) =>
-            marks.Where(one => one.Mark.RefusesDuplicates)
-                .Select(one => one.On ?? string.Join(',', one.Mark.Properties));
+        static IEnumerable<string> RulesOf(Type type) =>
+        [
+            .. from one in MemberMarks.Of<RaftIndexAttribute>(type)
+               where one.Mark.RefusesDuplicates
+               select one.On ?? string.Join(',', one.Mark.Properties),
+            .. MemberMarks.Of<RaftReferencesAttribute>(type).Select(one => $"{one.On ?? one.Mark.Property}>"),
+        ];
     }
 
     private Shape Checked(Type type, string place)

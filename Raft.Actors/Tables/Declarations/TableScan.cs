@@ -13,20 +13,21 @@ internal sealed record TableScan
     private readonly TableTransaction _tables;
     private readonly RowChanges _asOf;
     private readonly byte[] _id;
-    private readonly ImmutableArray<string> _columns;
+    private readonly TableIndex? _index;
 
     /// <param name="table">The table.</param>
     /// <param name="tables">The transaction, whose later changes the range does not see.</param>
-    /// <param name="id">The prefix of the table or the index.</param>
-    /// <param name="columns">The properties of the index, or none.</param>
-    public TableScan(TableAccess table, TableTransaction tables, byte[] id, ImmutableArray<string> columns)
+    /// <param name="index">The stored index, or null for the order of the keys.</param>
+    public TableScan(TableAccess table, TableTransaction tables, TableIndex? index)
     {
-        (_table, _tables, _asOf, _id, _columns) = (table, tables, tables.Rows.Changes.Copy(), id, columns);
-        (Fixed, List, Low, High) = (id, id, id, KeyBytes.After(id));
-        Rest = columns.IsEmpty
-            ? [table.Shape.Parts[0]]
-            : [.. columns.Select(one => TableCatalog.ColumnOf(table.Shape, one)!)];
+        (_table, _tables, _asOf, _index) = (table, tables, tables.Rows.Changes.Copy(), index);
+        _id = index is null ? table.BoundIn(tables).Stored.Prefix : KeyBytes.PrefixOf(index.Id);
+        (Fixed, List, Low, High) = (_id, _id, _id, KeyBytes.After(_id));
+        Rest = index is null ? [table.Shape.Parts[0]] : [.. index.ValuesIn(table.Shape).OfType<Shape>()];
+        MayRepeat = index is { HasSeveralEntries: true };
     }
+
+    public TableAccess Table => _table;
 
     public bool IsDescending { get; init; }
 
@@ -46,26 +47,44 @@ internal sealed record TableScan
     /// <summary>The stretches that an upper bound leaves out, although they lie below it.</summary>
     private ImmutableArray<(byte[] Low, byte[] High)> Gaps { get; init; } = [];
 
-    private RowTable Stored => _columns.IsEmpty ? TableHead.Data : TableHead.Entries;
+    /// <summary>Whether a row can have several entries in the range. It then counts at the lowest one.</summary>
+    private bool MayRepeat { get; init; }
+
+    /// <summary>Whether all its entries have the values in <see cref="List"/>, and so are sorted by key.</summary>
+    private bool HasOneValue { get; init; }
+
+    /// <summary>The prefixes of the further words that a row must have.</summary>
+    private ImmutableArray<byte[]> Words { get; init; } = [];
+
+    /// <summary>The range before a token or a skip has left out its beginning, or null.</summary>
+    private TableScan? Whole { get; init; }
+
+    private RowTable Stored => _index is null ? TableHead.Data : TableHead.Entries;
+
+    /// <summary>Whether a tuple in a bound is one item, so that its first part leaves the item open.</summary>
+    private bool IsInItem => _index is { Columns.Length: 1 };
+
+    private string Order => _index?.Order ?? "";
 
     public TableScan Narrow(RangeBound bound)
     {
+        if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
+            return WithWords((string)bound.Value, endsOpen: bound.Kind == BoundKind.StartingWith);
         if (bound.Kind == BoundKind.StartingWith)
-            return Within(
-                [.. Fixed, KeyBytes.NotNull, .. new CompactWriter().Characters((string)bound.Value).Written.Span]);
+            return Within([.. Fixed, .. _table.BytesOf(bound.Value, Rest[0], _index)[..^1]]);
 
         // One value begins with a byte that tells it from null, and the rest of a tuple does not.
         byte[] notNull = Rest.Length == 1 ? [.. Fixed, KeyBytes.NotNull] : Fixed;
         var parts = Rest is [var tuple] ? tuple.Parts : Rest;
         if (bound.Kind == BoundKind.Under)
         {
-            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0])];
-            return Within(first) with { Fixed = first, Rest = parts[1..] };
+            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0], _index)];
+            return Within(first) with { Fixed = first, Rest = parts[1..], MayRepeat = MayRepeat && IsInItem };
         }
 
         var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
         var values = new List<(int Start, Shape Shape)>();
-        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, values)[1..]];
+        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, _index, values)[1..]];
         var gaps = values.Skip(Rest.Length == 1 ? 0 : 1)
             .Select(value => GapBelow(at, notNull.Length - 1 + value.Start, value.Shape));
         return bound.Kind switch
@@ -74,7 +93,7 @@ internal sealed record TableScan
             BoundKind.After => Between(KeyBytes.After(at), High),
             BoundKind.Through => Below(KeyBytes.After(at)),
             BoundKind.Before => Below(at),
-            _ => Within(at),
+            _ => Within(at) with { MayRepeat = false, HasOneValue = true },
         };
 
         TableScan Below(byte[] end) => Between(Low, end) with { Gaps = Gaps.AddRange(gaps) };
@@ -84,8 +103,9 @@ internal sealed record TableScan
     public IEnumerable<Row> Positions()
     {
         CheckHandler();
-        foreach (var position in InOrder()
-            .SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf)))
+        foreach (var position in MayRepeat ? Entries().Where(IsFirstOfItsRow)
+            : Words.IsEmpty ? Entries()
+            : new WordCursors(_tables, _asOf, IsDescending).Common((Low, High), [List, .. Words]))
         {
             yield return position;
             CheckHandler();
@@ -97,6 +117,17 @@ internal sealed record TableScan
     {
         CheckHandler();
         var count = 0L;
+        if (most > 0 && (MayRepeat || !Words.IsEmpty))
+        {
+            foreach (var position in Positions())
+            {
+                if (++count == most)
+                    return (count, Beyond(position.Name.ToArray()));
+            }
+
+            return (count, this with { Low = High });
+        }
+
         foreach (var (low, high) in most > 0 ? InOrder() : [])
         {
             var (passed, cost, last) = _tables.Rows.Pass(
@@ -110,6 +141,41 @@ internal sealed record TableScan
         return (count, most > 0 ? this with { Low = High } : this);
     }
 
+    /// <summary>Each first value of the index, with the number of its entries.</summary>
+    public IEnumerable<(object Value, long Count)> Counts()
+    {
+        for (var rest = this; rest.Entries().FirstOrDefault() is { } first;)
+        {
+            var value = Array.Find(ValuesOf(RowAt(first)), one => first.Name.Span.StartsWith(one.Bytes));
+            var same = rest.Within(value.Bytes) with { MayRepeat = false };
+            yield return (_table.ValueOf(_tables, _index!, value), same.Pass(long.MaxValue).Count);
+            CheckHandler();
+            rest = rest.Between(KeyBytes.After(value.Bytes), High);
+        }
+    }
+
+    /// <summary>Whether a stored row of the table belongs to the range.</summary>
+    public bool Has(Row row) => _index is null ? Covers(row.Name.Span) : FirstEntryOf(row) is not null;
+
+    /// <summary>
+    /// The names of all its rows after one, in the order of their keys, and perhaps some that lack a word. Returns null
+    /// if that would need the sorting of too many entries.
+    /// </summary>
+    /// <param name="name">The name of a row, or nothing for the beginning.</param>
+    /// <param name="mostSorted">That limit.</param>
+    public IEnumerable<Row>? RowsAfter(ReadOnlyMemory<byte> name, int mostSorted)
+    {
+        var (table, all) = (_table.BoundIn(_tables), this with { IsDescending = false, MayRepeat = false, Words = [] });
+        if (_index is null)
+            return (name.IsEmpty ? all : all.Beyond(name.ToArray())).Entries();
+        if (HasOneValue && !name.IsEmpty)
+            all = all.Beyond([.. List, .. name.Span[table.Stored.Prefix.Length..]]);
+        var rows = all.Entries().Select(entry => IndexEntries.KeyOfRow(entry, table));
+        return HasOneValue ? rows
+            : all.Pass(mostSorted + 1).Count > mostSorted ? null
+            : new SortedSet<Row>(rows.Where(row => row.Name.Span.SequenceCompareTo(name.Span) > 0), Row.Order);
+    }
+
     public RaftItem<TKey, TRow> ItemAt<TKey, TRow>(Row position)
     {
         var row = RowAt(position);
@@ -119,11 +185,10 @@ internal sealed record TableScan
     public object KeyAt(Row position)
     {
         var table = _table.BoundIn(_tables);
-        if (_columns.IsEmpty || !KeyJson.Supports(table.Key.Stored))
+        if (_index is null || !KeyJson.Supports(table.Key.Stored))
             return _table.KeyIn(_tables, RowAt(position));
         _tables.Passes(TableLimits.EntriesOfAKey);
-        var name = IndexEntries.KeyOfRow(position, table).Name.Span[table.Stored.Prefix.Length..];
-        return _table.KeyOf(_tables, KeyJson.Of(name, table.Key.Stored));
+        return _table.KeyOf(_tables, KeyJson.Of(IndexEntries.KeyIn(position).Span, table.Key.Stored));
     }
 
     /// <summary>A token has no id, so it survives the rebuild of its index. Its format never changes.</summary>
@@ -161,10 +226,64 @@ internal sealed record TableScan
 
     private static int Compare(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
 
-    private TableScan Beyond(byte[] last) => IsDescending ? Between(Low, last) : Between([.. last, 0], High);
+    private TableScan Beyond(byte[] last) =>
+        (IsDescending ? Between(Low, last) : Between([.. last, 0], High)) with { Whole = Whole ?? this };
 
     private Row RowAt(Row position) => _tables.Charge(
-        _columns.IsEmpty ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf))!;
+        _index is null ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf))!;
+
+    /// <summary>The range is that of the last word. A text without words finds nothing.</summary>
+    private TableScan WithWords(string text, bool endsOpen)
+    {
+        var all = IndexedText.WordsOf(text);
+        if (Words.Length + all.Count > TableLimits.WordsOfASearch)
+            throw _tables.Fail(new($"a search can have {TableLimits.WordsOfASearch} words")
+            {
+                Kind = FailureDetails.Invalid,
+            });
+        var words = all.ConvertAll(word => new CompactWriter().Raw(_id).TextKey(word).Written.ToArray());
+        return words is not [.., var last] ? this with { Low = High }
+            : !MayRepeat && !endsOpen ? this with { Words = [.. Words, .. words] }
+            : Within(endsOpen ? last[..^1] : last) with
+            {
+                Words = [.. Words, .. words[..^1]],
+                MayRepeat = MayRepeat && endsOpen,
+                HasOneValue = HasOneValue || !endsOpen,
+            };
+    }
+
+    private IndexValue[] ValuesOf(Row row)
+    {
+        var table = _table.BoundIn(_tables);
+        var columns = Array.Find(table.Indexes, one => one.Index.Id == _index!.Id).Columns;
+        return IndexValues.Of(table, TableRow.Of(row)).In(_index!, columns);
+    }
+
+    private bool IsFirstOfItsRow(Row entry) =>
+        entry.Name.Span.SequenceEqual((Whole ?? this).FirstEntryOf(RowAt(entry)));
+
+    /// <summary>The name of a row's lowest entry in the range, or null if it has none or lacks a word.</summary>
+    private byte[]? FirstEntryOf(Row row)
+    {
+        var (values, key) = (ValuesOf(row), _table.BoundIn(_tables).KeyIn(row));
+        return Words.All(word => Array.BinarySearch(values, default(IndexValue) with { Bytes = word }) >= 0)
+            ? values.Select(value => (byte[])[.. value.Bytes, .. key.Span]).FirstOrDefault(name => Covers(name))
+            : null;
+    }
+
+    private bool Covers(ReadOnlySpan<byte> name)
+    {
+        foreach (var (low, high) in Stretches())
+        {
+            if (name.SequenceCompareTo(low) >= 0 && name.SequenceCompareTo(high) < 0)
+                return true;
+        }
+
+        return false;
+    }
+
+    private IEnumerable<Row> Entries() =>
+        InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf));
 
     private IEnumerable<(byte[] Low, byte[] High)> InOrder() => IsDescending ? Stretches().Reverse() : Stretches();
 
@@ -188,11 +307,12 @@ internal sealed record TableScan
     /// <summary>A position from before a migration that has changed the order means something else after it.</summary>
     private uint ChecksumOf(ReadOnlySpan<byte> position) => Crc32C.Of(
     [
-        .. _tables.Catalog.MigrationOf(_table.Name, string.Join(',', _columns)) is > 0 and var version
+        .. _tables.Catalog.MigrationOf(_table.Name, Order) is > 0 and var version
             ? new CompactWriter().Number(version).Written.Span
             : [],
-        .. Encoding.UTF8.GetBytes($"{_table.Name}:{string.Join(',', _columns)}:{(IsDescending ? '-' : '+')}"),
+        .. Encoding.UTF8.GetBytes($"{_table.Name}:{Order}:{(IsDescending ? '-' : '+')}"),
         .. new CompactWriter().Blob(List.AsSpan(_id.Length)).Raw(position).Written.Span,
+        .. Words.SelectMany(word => word[_id.Length..]),
     ]);
 
     private TableScan Within(byte[] prefix) =>

@@ -65,6 +65,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
 
     public ReadOnlyMemory<byte> Answer(TableTransaction tables, ReadOnlyMemory<byte> query)
     {
+        if (TableMessages.ReadRequest(query) is (TableRequestKind.AskJob, var id))
+            return JobMessages.Write(new JobRecords(tables).StateOf(JobMessages.IdIn(id)));
         if (Handlers.OfQuery(query) is not { } handler)
             return AnswerWithoutHandler(query);
 
@@ -126,6 +128,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         {
             code();
             tables.ThrowIfFailed();
+            tables.CheckReferences();
             return default;
         }
 
@@ -147,11 +150,12 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var work = scope.PendingWork;
-        tables.HandlerCode = handler.Code;
+        (tables.HandlerCode, tables.CommandName) = (handler.Code, message.Name);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
             throw caught;
+        tables.CheckReferences();
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         if (cause == EntryCause.Client)
         {

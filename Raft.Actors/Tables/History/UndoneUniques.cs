@@ -11,10 +11,10 @@ internal sealed class UndoneUniques(RolledTables end, ScratchRows<TableHead> not
     /// <summary>Takes back a command. If an index would refuse that, it changes nothing and returns why.</summary>
     public string? TakeBack(UndoStep step)
     {
-        var freed = step.Rows.SelectMany(row => IndexEntries.UniqueValuesOf(TableOf(row), row.After))
+        var freed = step.Rows.SelectMany(row => ValuesOf(row, row.After))
             .Select(one => one.Values).ToList();
         var taken = step.Rows.SelectMany(
-            row => IndexEntries.UniqueValuesOf(TableOf(row), row.Before),
+            row => ValuesOf(row, row.Before),
             (row, one) => (Row: row, one.Index, one.Values)).ToList();
         var own = freed.Select(Convert.ToHexString).ToHashSet();
         foreach (var (row, index, values) in taken.Where(one => !own.Contains(Convert.ToHexString(one.Values))))
@@ -32,6 +32,9 @@ internal sealed class UndoneUniques(RolledTables end, ScratchRows<TableHead> not
     private static string TextOf(ReadOnlyMemory<byte> key) => Correction.Quote(Encoding.UTF8.GetString(key.Span));
 
     private BoundTable TableOf(LoggedRow row) => end.Tables.Of(row.Name)!;
+
+    private IEnumerable<(TableIndex Index, byte[] Values)> ValuesOf(LoggedRow row, TableRow? state) =>
+        IndexEntries.UniqueValuesOf(TableOf(row), IndexValues.Of(TableOf(row), state));
 
     private ReadOnlyMemory<byte> HolderOf(byte[] values, BoundTable table)
     {

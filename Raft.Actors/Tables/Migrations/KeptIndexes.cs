@@ -34,7 +34,8 @@ internal static class KeptIndexes
     {
         if (next.Table.Indexes.Length == 0)
             return null;
-        var (before, after) = (StoredJson.Parse(old.Table.Complete(TableRow.Of(old.Row))), StoredJson.Parse(next.Json));
+        var before = IndexValues.Of(old.Table, TableRow.Of(old.Row));
+        var after = before with { Json = StoredJson.Parse(next.Json) };
         foreach (var index in next.Table.Indexes.Select(one => one.Index))
         {
             if (!new IndexEntries(tables, old.Table, old.Row).In(index.Id, before)

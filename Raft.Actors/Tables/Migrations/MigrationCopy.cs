@@ -10,6 +10,9 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     /// <summary>A kept index whose entries differ between the two forms of a stored row, or null.</summary>
     private TableIndex? _changed;
 
+    /// <summary>The changes that <see cref="Follow"/> has repeated. A job calls it after each of its rows.</summary>
+    private HashSet<Row>? _followed;
+
     /// <summary>Whether the copy has to begin again, and write such an index itself.</summary>
     public bool HasChangedKeptIndex => _changed is not null;
 
@@ -20,6 +23,12 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     private Migration Current => All.First(one => one.Source.Name == job.Subject);
 
     private HiddenTables Hidden => field ??= Migrations.HiddenAt(tables.Catalog, job.Version, job.Place!);
+
+    /// <summary>After its last source, a copy has a reference as its subject. No table has such a name.</summary>
+    private bool ChecksReference => job.Subject.Contains(':', StringComparison.Ordinal);
+
+    private CopiedReferences References =>
+        field ??= new(tables, [.. All], Migrations.Switch(tables.Catalog, job.Version, job.Place!));
 
     /// <summary>The present copy, or null.</summary>
     public static MigrationCopy? In(TableRelease release, TableTransaction tables) =>
@@ -52,6 +61,8 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     /// <summary>Returns the function that copies and checks one row of the present source.</summary>
     public Action<Row> Copier()
     {
+        if (ChecksReference)
+            return References.Checker(job.Subject);
         var (migration, isActivated) = (Current, job.Phase == MigrationPhase.Activated);
         var obstacle = isActivated ? MigrationCheck.Obstacle(Migrations, tables.Binding, job.Version) : null;
 
@@ -88,6 +99,7 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
             changed.AddRange(
                 from row in tables.Rows.Changes.Between(
                     Row.Key(TableHead.Data, prefix), Row.Key(TableHead.Data, KeyBytes.After(prefix), -1), false)
+                where (_followed ??= new(ReferenceEqualityComparer.Instance)).Add(row)
                 select (migration, row, !isCurrent || job.Misses(row)));
             if (isCurrent)
                 break;
@@ -121,9 +133,15 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     /// <param name="done">The job after its last step.</param>
     public void Advance(TableJob done)
     {
-        var next = All.SkipWhile(one => one.Source.Name != job.Subject).Skip(1).FirstOrDefault();
+        // The rows that have failed are missing, so their children would be named too.
+        var next = All.SkipWhile(one => one.Source.Name != job.Subject).Skip(1).FirstOrDefault() is { } migration
+            ? At(migration)
+            : (ChecksReference || done.Problems.IsEmpty) && References.After(ChecksReference ? job.Subject : "")
+                is { } reference
+                ? At(References.TableOf(reference.Table), reference.Name)
+                : null;
         if (next is not null && done.Problems.Length < CopyReport.MaxRows)
-            tables.SetJob(job, At(next) with { Place = job.Place, Problems = done.Problems });
+            tables.SetJob(job, next with { Place = job.Place, Problems = done.Problems });
         else if (!done.Problems.IsEmpty)
             Discard(done with
             {
@@ -168,11 +186,10 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     private byte[] PrefixOf(Migration migration) => tables.Binding[migration.Source.Name].Stored.Prefix;
 
     /// <summary>The job at the first row of a source.</summary>
-    private TableJob At(Migration migration) =>
-        new(JobKind.Copy, tables.Binding[migration.Source.Name].Stored.Id, migration.Source.Name, job.Version)
-        {
-            Phase = job.Phase,
-        };
+    private TableJob At(Migration migration) => At(tables.Binding[migration.Source.Name], migration.Source.Name);
+
+    private TableJob At(BoundTable table, string subject) =>
+        new(JobKind.Copy, table.Stored.Id, subject, job.Version) { Phase = job.Phase };
 
     /// <summary>Has the hidden tables erased, and puts another job in the place of this one, or none.</summary>
     private void Discard(TableJob? next)

@@ -22,6 +22,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     private readonly BlockedTimers _blocked = new();
     private readonly ErasedSpace _erased = new();
     private readonly SharedIndexes[] _shared;
+    private readonly TableIndex? _newIndex;
     private readonly Action<WrongEntry> _onWrongEntry;
     private volatile TableState _applied;
     private volatile WrongEntry? _wrongEntry;
@@ -34,6 +35,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         release.Handlers.Stored = _handlers = new TableHandlers(release, () => _applied.Binding);
         Declaration = TableMessages.Request(TableRequestKind.Declare, schema.Write().Span);
         StepsHash = schema.HashOfSteps();
+        _newIndex = schema.Stages.SelectMany(stage => stage.Indexes).FirstOrDefault(index => index.NeedsLevel);
         _onWrongEntry = wrong => _wrongEntry ??= wrong;
         _shared = [.. release.Migrations.All.Select(one => one.Converter?.Indexes).OfType<SharedIndexes>()];
     }
@@ -91,12 +93,16 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     /// <summary>The applied catalog, as this release sees it.</summary>
     public CatalogBinding Binding => _applied.Binding;
 
-    public TableFit Fit => _applied.Binding.Fit;
+    public TableFit Fit => Mismatch is null ? _applied.Binding.Fit : TableFit.Incompatible;
 
-    public string? Mismatch => _applied.Binding.Mismatch;
+    /// <summary>Why the release must not lead or declare, or null. The log's level can end that by rising.</summary>
+    public string? Mismatch => _applied.Binding.Mismatch ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
 
     /// <summary>Whether the applied log has the level <see cref="FeatureLevel.SafeDefaults"/>.</summary>
     public bool HasSafeDefaults { get; set; }
+
+    /// <summary>Whether the group is on hold, which stops the jobs of the application. Only a leader knows.</summary>
+    public bool IsOnHold { get; set; }
 
     /// <summary>The first wrong index entry that a request has met: see <see cref="IndexRepair"/>.</summary>
     public WrongEntry? WrongEntry { get => _wrongEntry; set => _wrongEntry = value; }
@@ -169,14 +175,15 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         else
         {
             var isChore = TableMessages.ReadRequest(command) is (TableRequestKind.Chore or TableRequestKind.CleanUp, _);
-            var began = isChore ? _now?.Invoke() : null;
+            var clock = isChore && _now is not null ? new StepClock(_now, Pace.StepTime) : null;
             lock (Disk.Rows.Gate)
             {
                 var tables = new TableTransaction(new(Disk.Rows.View, _unapplied.Rows, _deleted), before)
                 {
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
-                    IsStepOver = began is null ? null : IsAfter(began.Value + Pace.StepTime),
+                    Clock = clock,
+                    IsOnHold = IsOnHold,
                     HasSafeDefaults = HasSafeDefaults,
                     OnWrongEntry = _onWrongEntry,
                     WhyFull = leader.WhyFull is { } full && _machine.Grows(_handlers, command) != false ? full : null,
@@ -189,7 +196,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
             }
 
             command = result.Write();
-            if (began is { } start)
+            if (clock is { Began: var start })
                 Pace.Computed(start, _now!());
             else
                 Pace.Yield();
@@ -338,13 +345,13 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public IEnumerable<Symptom> Paused(string why) => TableReports.PausedIn(_applied, why);
 
     /// <summary>Whether a job has a further step, after those in flight.</summary>
-    public bool HasJob(long clockMs, bool mayGrow) =>
-        TableJob.Next(((Pace.InFlight > 0 ? _unapplied.Latest : null) ?? _applied).Jobs, clockMs, mayGrow) is not null;
+    public bool HasJob(long clockMs, bool mayGrow) => TableJob.Next(
+        ((Pace.InFlight > 0 ? _unapplied.Latest : null) ?? _applied).Jobs, clockMs, mayGrow, IsOnHold) is not null;
 
     /// <summary>Whether the leader should propose <see cref="TableRequestKind.Chore"/>.</summary>
     public bool HasChore(long clockMs, bool mayGrow = true)
     {
-        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow) is not null
+        if (TableJob.Next(_applied.Jobs, clockMs, mayGrow, IsOnHold) is not null
             || (HasSafeDefaults && _applied.Jobs.Any(job => job.IsAbandoned))
             || (Fit == TableFit.Fits && Copy is { Grows: false } idle && idle.Place!.Build != Migrations.Build)
             || (Fit == TableFit.Fits && !ReferenceEquals(Binding.WithOwnFacts, Binding.Catalog)))
@@ -388,8 +395,6 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
         return read(new TableTransaction(rows, state) { IsInBackground = true, OnWrongEntry = _onWrongEntry });
     });
-
-    private Func<bool> IsAfter(TimeSpan time) => () => _now!() > time;
 
     private void NoteIndexed(TableState after, TableResult result)
     {

@@ -24,12 +24,14 @@ internal static class TableReports
         [.. release.Migrations.Pending(binding.Declared).Where(one => one.Paused.Any())];
 
     public static IEnumerable<Symptom> SymptomsOf(TableState state, TableRelease release) => state.Jobs
-        .Where(job => job.IsStuck || job.Phase == MigrationPhase.Failed).Take(MaxSymptoms)
+        .Where(job => (job.IsStuck && job.Order?.Halt != JobHalt.Waits) || job.Phase == MigrationPhase.Failed)
+        .Take(MaxSymptoms)
         .Select(job => job.Kind switch
         {
             JobKind.Fill => UnfinishedFills.SymptomOf(job),
             _ when job.AwaitsFill => UnfinishedFills.SymptomOf(job),
             JobKind.Build => Stuck(job, $"Rows violate the index {job.Subject}, so it cannot be searched."),
+            JobKind.CheckParents => Stuck(job, $"Rows from before the reference {job.Subject} have no parent."),
             _ when job.Phase == MigrationPhase.Failed =>
                 Stuck(job, $"The copy for version {job.Version} has failed, and is discarded."),
             JobKind.Copy => Stuck(job, $"The {job} cannot continue.") with
@@ -58,6 +60,8 @@ internal static class TableReports
                    ? Show(index.Name, "building", build)
                    : new(index.Name, "ready", null, []))
            let work = tables.Jobs.Where(job => job.Id == table.Id
+                   || ((job.Order is not null || job.Kind == JobKind.CheckParents)
+                       && job.Subject.Split(':')[0] == table.Name)
                    || (job.Kind == JobKind.Fill && TableCatalog.IsWithin(job.Subject, table.Name)))
                .Select(job => Show($"{job}", job.Phase == MigrationPhase.Ready ? "ready" : "running", job))
                .Concat(Waiting(tables, release, table))
@@ -106,7 +110,8 @@ internal static class TableReports
 
     private static ProblemCode CodeOf(TableJob job) => job.Kind switch
     {
-        JobKind.Build => ProblemCode.IndexFailed,
+        JobKind.Build or JobKind.CheckParents => ProblemCode.IndexFailed,
+        JobKind.Visit or JobKind.Remove => ProblemCode.JobFailing,
         JobKind.Copy => ProblemCode.MigrationFailing,
         _ => ProblemCode.FillFailing,
     };
@@ -125,6 +130,8 @@ internal static class TableReports
         select new TableWork($"migration of {table.Name} to version {migration.Version}", state, null, []);
 
     private static TableWork Show(string name, string state, TableJob job) =>
-        new(name, job.AwaitsFill ? "waiting" : job.IsStuck || job.Phase == MigrationPhase.Failed ? "failed" : state,
+        new(name,
+            job.AwaitsFill || job.Order?.Halt is JobHalt.Waits or JobHalt.NeedsRelease ? "waiting"
+                : job.IsStuck || job.Phase == MigrationPhase.Failed ? "failed" : state,
             job.Kind == JobKind.Fill ? null : job.RowsDone, [.. job.Problems]);
 }

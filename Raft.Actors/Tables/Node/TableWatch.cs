@@ -162,6 +162,7 @@ internal sealed class TableWatch(
         if (node.ActingLeader is not { } leader)
             return;
         var (pace, clockMs, mayGrow) = (tables.Pace, leader.ClockMs(node.Now), _room.WhyPaused is null);
+        tables.IsOnHold = node.Ledger.Configuration.IsOnHold;
         var hasJob = tables.HasJob(clockMs, mayGrow);
         if (pace.NextAt(hasJob) is var at && node.Now < at)
         {

@@ -45,7 +45,7 @@ internal static class KeyBytes
         (_, { Kind: not ShapeKind.Atom }) => null,
         (int number, { Type: nameof(Int32) }) => to.Byte(NotNull).Integer(number),
         (long number, { Type: nameof(Int64) }) => to.Byte(NotNull).Integer(number),
-        (string text, { Type: nameof(String) }) => to.Byte(NotNull).Characters(text).Byte(0),
+        (string text, { Type: nameof(String) }) => to.TextKey(text),
         (Guid id, { Type: nameof(Guid) }) => to.Byte(NotNull).Raw(id.ToByteArray(bigEndian: true)),
         _ => null,
     };
@@ -63,6 +63,10 @@ internal static class KeyBytes
             to.Key(value.GetProperty(part.Name), part);
         return to;
     }
+
+    /// <summary>The bytes of <see cref="Key"/> for a string.</summary>
+    public static CompactWriter TextKey(this CompactWriter to, string text) =>
+        to.Byte(NotNull).Characters(text).Byte(0);
 
     /// <summary>
     /// Writes UTF-16 code units, because UTF-8 sorts surrogates differently. None begins with a zero.

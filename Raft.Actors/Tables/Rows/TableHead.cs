@@ -110,6 +110,9 @@ internal enum MetaKind : byte
     /// <summary>The shape of the replies in receipts whose hash is the row's number.</summary>
     ReplyShape = 11,
 
+    /// <summary>The command or the outcome of the application's job whose id follows in the row's name.</summary>
+    Job = 12,
+
     /// <summary>The highest used id of the table with the row's name. Version 0.8.0 keeps and ignores it.</summary>
     Sequence = 16,
 }

@@ -18,6 +18,12 @@ internal static class TableLimits
     public const int EntriesOfASearch = 64;
 
     public const int Indexes = 256;
+
+    /// <summary>The jobs of an application that have not ended, and those whose outcome a caller can ask for.</summary>
+    public const int RunningJobs = 256, RememberedJobs = 10_000;
+
+    /// <summary>The items or words of one row in one index, and the words of one search.</summary>
+    public const int EntriesOfARow = 10_000, WordsOfASearch = 256;
 }
 
 /// <summary>The failures that are no outcome of a command. They end no timer and no effect.</summary>

@@ -28,6 +28,12 @@ internal enum TableRequestKind : byte
 
     /// <summary>Ends the problem of the property whose path follows: see <see cref="UnfinishedFills"/>.</summary>
     AcceptFill = 8,
+
+    /// <summary>Cancels the application's job whose id follows as text.</summary>
+    CancelJob = 9,
+
+    /// <summary>No command, but the query for the state of such a job.</summary>
+    AskJob = 10,
 }
 
 /// <summary>The frames of those commands.</summary>

@@ -10,9 +10,10 @@ internal static class TableGrowth
     /// <param name="tables">The tables after its handler.</param>
     /// <param name="before">Their changes before it.</param>
     /// <param name="work">The timers and effects after it.</param>
-    public static void Check(TableTransaction tables, RowChanges before, PendingWork work)
+    /// <param name="whyFull">A further reason, or null.</param>
+    public static void Check(TableTransaction tables, RowChanges before, PendingWork work, string? whyFull = null)
     {
-        if (tables.WhyFull is not { } full)
+        if ((tables.WhyFull ?? whyFull) is not { } full)
             return;
         var rows = tables.Rows;
         var growth = rows.Changes.All.Where(row => MetaRows.KindOf(row) == MetaKind.Size)

@@ -16,13 +16,22 @@ internal enum JobKind : byte
 
     /// <summary>The migrations up to a version. It comes right after the builds.</summary>
     Copy = 5,
+
+    /// <summary>Looks for the orphans of a new reference.</summary>
+    CheckParents = 6,
+
+    /// <summary>A job of the application. Its version is that of the last migration of its table's keys.</summary>
+    Visit = 7,
+
+    /// <summary>The same for the removal of a row with its children. Its end is the bytes of that row's key.</summary>
+    Remove = 8,
 }
 
 /// <summary>
 /// Work that passes through many rows in small entries. It is replicated, so any leader continues it.
 /// </summary>
 /// <param name="Kind">The kind of work.</param>
-/// <param name="Id">The id of its index or table.</param>
+/// <param name="Id">The id of its index or table; 0 for a job of the application.</param>
 /// <param name="Subject">The name of that, or the path of a fill's property.</param>
 /// <param name="Version">The version of a fill or a copy.</param>
 internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Version = 0)
@@ -75,12 +84,41 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     /// <summary>For a copy that has begun: where it writes. Otherwise null.</summary>
     public CopyPlace? Place { get; init; }
 
-    /// <summary>The job that takes the next step, or null.</summary>
-    public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow) => jobs.IsEmpty
-        ? null
-        : jobs.Where(job => job.RetryMs <= clockMs && (mayGrow || !job.Grows))
+    /// <summary>For a job of the application: who has started it. Otherwise null.</summary>
+    public JobOrder? Order { get; init; }
+
+    /// <summary>Such a job as its callers see it.</summary>
+    public RaftJob Shown => new(
+        Order!.Id,
+        Order.Halt == JobHalt.None ? RaftJobState.Running
+            : Order.Halt == JobHalt.Failed ? RaftJobState.Failed : RaftJobState.Waiting,
+        RowsDone);
+
+    /// <summary>Lanes take turns. The library's work is one, and so are the application's jobs of each type.</summary>
+    public (string? Name, string? Table) Lane => Order is null ? default : (Order.Name, Subject);
+
+    /// <summary>
+    /// The job that takes the next step, or null: the first in the list whose turn it is in its lane. A job of the
+    /// application waits for the earlier ones of its type, unless those need an operator. None runs on hold.
+    /// </summary>
+    public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow, bool isOnHold)
+    {
+        if (jobs.IsEmpty)
+            return null;
+        var own = jobs.Where(job => job.Order is null && job.RetryMs <= clockMs && (mayGrow || !job.Grows))
             .Where(job => job.Kind != JobKind.Copy || (job.Grows && ReferenceEquals(job, CopyIn(jobs))))
             .MinBy(job => job.Kind == JobKind.Copy ? JobKind.Fill : job.Kind);
+        var waiting = new HashSet<(string?, string?)>();
+        foreach (var job in jobs.Where(job => job.Order is null ? ReferenceEquals(job, own) : !isOnHold))
+        {
+            if (job.RetryMs <= clockMs && !waiting.Contains(job.Lane))
+                return job;
+            if (job.Order!.Halt == JobHalt.Waits)
+                waiting.Add(job.Lane);
+        }
+
+        return null;
+    }
 
     /// <summary>The present copy, or null. Only version 0.8.0 has queued further ones behind it.</summary>
     public static TableJob? CopyIn(ImmutableArray<TableJob> jobs) =>
@@ -107,9 +145,12 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
                 RetryMs = from.Number(),
             };
             var mark = from.Byte();
-            return job.Kind == JobKind.Copy
-                ? job with { Phase = (MigrationPhase)mark, Place = CopyPlace.Read(ref from) }
-                : job with { KeepsDuplicates = mark == DuplicatesMark };
+            return job.Kind switch
+            {
+                JobKind.Copy => job with { Phase = (MigrationPhase)mark, Place = CopyPlace.Read(ref from) },
+                JobKind.Visit or JobKind.Remove => job with { Order = JobOrder.Read(ref from) },
+                _ => job with { KeepsDuplicates = mark == DuplicatesMark },
+            };
         });
     }
 
@@ -121,8 +162,13 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
                 .Byte(job.KeepsDuplicates ? DuplicatesMark : (byte)(job.Phase ?? 0));
             if (job.Kind == JobKind.Copy)
                 CopyPlace.Write(to, job.Place);
+            job.Order?.WriteTo(to);
         })
         .Written;
+
+    /// <summary>Whether it is the same job. A step of the application can start others, or have that undone.</summary>
+    public bool Is(TableJob other) =>
+        ReferenceEquals(this, other) || (Order is not null && Order.Id == other.Order?.Id);
 
     public bool EndsBefore(Row row) => !End.IsEmpty && row.Name.Span.SequenceCompareTo(End.Span) > 0;
 
@@ -136,6 +182,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         JobKind.Fill => $"fill of {Subject}",
         JobKind.Copy => $"migration of {Subject} to version {Version}",
         JobKind.EraseValues => $"erasure of dropped values in {Subject}",
+        JobKind.CheckParents => $"check of {Subject}",
+        JobKind.Visit or JobKind.Remove => FormattableString.Invariant($"job {Order!.Id} ({Order.Name} in {Subject})"),
         _ => $"erasure of {Subject}",
     };
 }

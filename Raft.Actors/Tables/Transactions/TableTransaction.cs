@@ -14,6 +14,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     private readonly List<Shape> _written = [];
 
     private HiddenValues? _hidden;
+    private ReferenceChecks? _references;
 
     /// <summary>The keys that it has removed although they had no row.</summary>
     private List<Row>? _missedRemovals;
@@ -38,14 +39,23 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <inheritdoc cref="TableEngine.RowsOfAChore"/>
     public int RowsOfAChore { get; init; }
 
-    /// <summary>Tells whether the step of a job has used up its time, or is null if it has no limit.</summary>
-    public Func<bool>? IsStepOver { get; init; }
+    /// <summary>The time for the step of a job, or null if it has no limit.</summary>
+    public StepClock? Clock { get; init; }
+
+    /// <summary>The name under which the log has the changes of the present handler or job.</summary>
+    public string CommandName { get; set; } = "";
+
+    /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
+    public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
 
     /// <summary>Why a command must not add data, or null.</summary>
     public string? WhyFull { get; init; }
 
     /// <inheritdoc cref="TableEngine.HasSafeDefaults"/>
     public bool HasSafeDefaults { get; init; }
+
+    /// <inheritdoc cref="TableEngine.IsOnHold"/>
+    public bool IsOnHold { get; init; }
 
     /// <summary>Hears of an index entry that contradicts its row, or null.</summary>
     public Action<WrongEntry>? OnWrongEntry { get; init; }
@@ -70,6 +80,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>What the handler has met in tables whose stored properties its release does not all know.</summary>
     public HiddenValues Hidden => _hidden ??= new(Binding.Schema, HandlerCode);
+
+    /// <summary>What the changes so far must not have broken.</summary>
+    public ReferenceChecks References => _references ??= new(this);
 
     public bool HasMetHidden => _hidden is { Met.Count: > 0 };
 
@@ -171,11 +184,17 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Undoes a handler. A temporary obstacle stays, because it decides the outcome of the entry.</summary>
     public void RollBack(RowChanges savepoint)
     {
+        if (Jobs != Before.Jobs && MetaRows.Key(MetaKind.Jobs) is var key && savepoint.Find(key) is var saved
+            && !ReferenceEquals(saved, rows.Changes.Find(key)))
+            Jobs = saved is null ? Before.Jobs : TableJob.ReadAll(saved.Value);
         (rows.Changes, _readRows, _readBytes, _passed) = (savepoint, 0, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        (_hidden, _missedRemovals, TablesUsed) = (null, null, null);
+        (_hidden, _references, _missedRemovals, TablesUsed) = (null, null, null, null);
     }
+
+    /// <inheritdoc cref="ReferenceChecks.Settle"/>
+    public void CheckReferences() => _references?.Settle();
 
     /// <summary>How many more entries the handler may pass.</summary>
     public long PassesLeft => IsInBackground ? long.MaxValue / 2 : Math.Max(0, TableLimits.PassedEntries - _passed);
@@ -208,6 +227,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         Math.Max((double)_readRows / TableLimits.ReadRows, (double)_readBytes / TableLimits.ReadBytes),
         Math.Max((double)_passed / TableLimits.PassedEntries, (double)rows.Changes.Bytes / MaxResultBytes)));
 
+    /// <summary>What the handlers have read since the last rollback.</summary>
+    public long ReadBytes => _readBytes;
+
     /// <summary>Fails if the result would be too large with some more bytes.</summary>
     public void CheckSize(long more = 0)
     {
@@ -221,7 +243,33 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         SizeIn(rows.Find(MetaRows.Key(MetaKind.Size, table.Id)));
 
     /// <summary>The job of an index that is not ready, or null.</summary>
-    public TableJob? BuildOf(TableIndex index) => Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id);
+    public TableJob? BuildOf(TableIndex index) =>
+        Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id && job.Kind == JobKind.Build);
+
+    /// <summary>The job that removes a row with its children, or null.</summary>
+    /// <param name="table">The name of its table.</param>
+    /// <param name="key">The <see cref="KeyBytes"/> of its key.</param>
+    public TableJob? RemovalOf(string table, ReadOnlyMemory<byte> key)
+    {
+        foreach (var job in Jobs)
+        {
+            if (job.Kind == JobKind.Remove && job.Subject == table && job.End.Span.SequenceEqual(key.Span))
+                return job;
+        }
+
+        return null;
+    }
+
+    /// <summary>An index that has the values of all rows: the given one, or an older one with the same order.</summary>
+    /// <param name="table">Its table.</param>
+    /// <param name="index">The index.</param>
+    /// <param name="change">What must wait if there is none.</param>
+    public TableIndex Complete(BoundTable table, TableIndex index, string change) =>
+        BuildOf(index) is not { KnowsAllValues: false } build ? index
+        : table.Indexes.Select(one => one.Index).FirstOrDefault(one => one.Order == index.Order && BuildOf(one) is null)
+            ?? throw Fail(TableFailure.NotNow(
+                $"{change} must wait for the index {index.Name}, which "
+                + (build.IsStuck ? "could not be built: see raft status" : "is being built")));
 
     /// <summary>Adds, replaces or removes a row.</summary>
     /// <param name="table">Its table.</param>
@@ -232,6 +280,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     {
         if (table.Indexes.Length > 0)
             new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
+        if (old is null != next is null && Binding.Has(table))
+            NoteKey(table, key, old);
         var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
         rows.Put(row, FormerRow.Of(old));
         if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
@@ -255,7 +305,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>Replaces a job, or removes it.</summary>
     public void SetJob(TableJob job, TableJob? next) =>
-        SetJobs(Jobs.Select(one => ReferenceEquals(one, job) ? next : one).OfType<TableJob>());
+        SetJobs(Jobs.Select(one => one.Is(job) ? next : one).OfType<TableJob>());
 
     /// <summary>Gives an index a new id, so that its entries are erased and built again.</summary>
     public void Rebuild(TableIndex index) =>
@@ -279,9 +329,13 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
             .. tables.Select(table => new TableJob(JobKind.EraseTable, table.Id, table.Name)),
             .. Only(old, next).Select(index => new TableJob(JobKind.EraseIndex, index.Id, index.Name)),
         ];
-        var builds = Only(next, old).Where(index => !hasBuiltIndexes && SizeOf(Binding[index.Table].Stored).Rows > 0)
-            .Select(index => new TableJob(JobKind.Build, index.Id, index.Name));
-        SetJobs([.. Jobs.Where(job => !erasures.Exists(gone => gone.Id == job.Id)), .. builds, .. erasures]);
+        var added = Only(next, old).Where(index => !hasBuiltIndexes && SizeOf(Binding[index.Table].Stored).Rows > 0)
+            .ToList();
+        var builds = added.Select(index => new TableJob(JobKind.Build, index.Id, index.Name));
+        var checks = added.Where(index => index.Parent is not null)
+            .Select(index => new TableJob(JobKind.CheckParents, index.Id, index.Name));
+        SetJobs(
+            [.. Jobs.Where(job => !erasures.Exists(gone => gone.Id == job.Id)), .. builds, .. checks, .. erasures]);
         if (rows.Changes.Bytes > MaxResultBytes)
             throw new CommandFailedException("the catalog of the tables would be larger than raft.max-command-size");
 
@@ -293,6 +347,16 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     {
         var from = new CompactReader(size?.Value ?? default);
         return (from.Number(), from.Number());
+    }
+
+    /// <summary>A key gets a row, or loses the one that it has.</summary>
+    private void NoteKey(BoundTable table, Row key, Row? removed)
+    {
+        KeyChanges?.Add((key, removed is null));
+        if (removed is not null && table.Referrers.Length > 0)
+            References.NoteRemoval(table, removed);
+        if (removed is null && RemovalOf(table.Stored.Name, table.KeyIn(key)) is { Order.Id: var id })
+            throw Fail(TableFailure.NotNow($"the job {id} has not ended, and would remove a new row with its key"));
     }
 
     /// <summary>A record that is removed and written elsewhere would arrive without its hidden values.</summary>

@@ -70,7 +70,11 @@ internal sealed class ResultDraft(
 
     private TableResult Draft(ReadOnlyMemory<byte> proposal, ref Exception? thrown)
     {
-        var requests = new TableRequests(release, tables, context.ClockMs) { Leader = leader };
+        var requests = new TableRequests(release, tables, context.ClockMs)
+        {
+            Leader = leader,
+            Jobs = new(context, this, handlers.AwaitsHandover),
+        };
         if (requests.Run(proposal) is { } name)
             return Result(
                 new(EntryCause.Client, new StoredMessage(name).Write()), ResultOutcome.Committed, requests.Reply);
@@ -99,5 +103,8 @@ internal sealed class ResultDraft(
     }
 
     private TableResult Result(MachineEntry cause, ResultOutcome outcome, ReadOnlyMemory<byte> reply) =>
-        new(cause, tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All]) { Erased = tables.Rows.Erased };
+        new(cause, tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All])
+        {
+            Erased = tables.Rows.Erased,
+        };
 }

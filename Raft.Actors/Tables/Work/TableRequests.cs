@@ -8,6 +8,9 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     /// <summary>Null in a trial, which has no log.</summary>
     public ILeaderInputs? Leader { get; init; }
 
+    /// <inheritdoc cref="TableChore.Inputs"/>
+    public JobInputs Jobs { get; init; }
+
     /// <summary>What the caller of the request gets.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
@@ -35,8 +38,11 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             case null:
                 return ActivationRequest.Read(proposal) is { } order ? Activate(order) : null;
             case ((TableRequestKind.Chore or TableRequestKind.CleanUp) and var kind, _):
-                new TableChore(release, tables, clockMs).Run(mayGrow: kind == TableRequestKind.Chore);
-                return TableChore.Name;
+                return new TableChore(release, tables, clockMs) { Inputs = Jobs }
+                    .Run(mayGrow: kind == TableRequestKind.Chore);
+            case (TableRequestKind.CancelJob, var id):
+                Reply = JobMessages.Write(new JobRecords(tables).Cancel(JobMessages.IdIn(id)));
+                return "a job is cancelled";
             case (TableRequestKind.DropIndex, var name):
                 return DropIndex(IndexOf(name));
             case (TableRequestKind.RebuildIndex, var name):
@@ -72,6 +78,8 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     /// <summary>A new group begins behind its migrations, as if it had run their functions.</summary>
     private void SetDeclared(TableCatalog next)
     {
+        if (Leader is { HasSafeDefaults: false } && next.Indexes.FirstOrDefault(one => one.NeedsLevel) is { } early)
+            throw TableFailure.NotNow(early.WhyTooEarly);
         if (Catalog.Revision == 0)
             FunctionPrints.Record(tables, release.Migrations.All.Where(one => next.HasSwitched(one.Version)));
         tables.SetCatalog(next);

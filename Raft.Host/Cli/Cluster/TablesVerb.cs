@@ -28,16 +28,23 @@ internal sealed class TablesVerb : ClientVerb
         HelpName = "PROPERTY",
     };
 
+    private readonly Option<string> _cancel = new("--cancel-job")
+    {
+        Description = "End a job of the application. The rows that it has done stay changed",
+        HelpName = "NUMBER",
+    };
+
     public TablesVerb()
         : base(
             "tables",
-            "List the tables of an application's RaftTableMachine, and the progress of their indexes and migrations.",
+            "List the tables of an application's RaftTableMachine, and the progress of indexes, migrations and jobs.",
             "raft tables --nodes https://shop/raft --group orders",
             "raft tables --nodes https://shop/raft --group orders --drop-index orders:Due")
     {
         Add(_drop);
         Add(_rebuild);
         Add(_accept);
+        Add(_cancel);
     }
 
     protected override bool IsForAnyGroup => true;
@@ -47,13 +54,21 @@ internal sealed class TablesVerb : ClientVerb
     protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
     {
         var (drop, rebuild, accept) = (line.GetValue(_drop), line.GetValue(_rebuild), line.GetValue(_accept));
-        if (new[] { drop, rebuild, accept }.OfType<string>().Count() > 1)
-            throw new UsageException("give only one of --drop-index, --rebuild-index and --accept-fill");
+        var job = line.GetValue(_cancel);
+        if (new[] { drop, rebuild, accept, job }.OfType<string>().Count() > 1)
+            throw new UsageException("give only one of --drop-index, --rebuild-index, --accept-fill and --cancel-job");
         if (accept is not null)
             return await AcceptFill(line, accept, cancel);
-        if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))
+        if (Set is not null && (drop ?? rebuild ?? job) is null && !WantsJson(line))
             return await ListShards(line, Set, cancel);
         using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
+        if (job is not null)
+        {
+            var ended = await cluster.Write(
+                HttpMethod.Delete, $"/v1/jobs/{Uri.EscapeDataString(job)}", null, null, cancel);
+            return Report(line, ended, output => output.WriteLine($"job {job} has ended"));
+        }
+
         if ((drop ?? rebuild) is not { } index)
         {
             var listed = await cluster.Get("/v1/tables", cancel);

@@ -39,8 +39,12 @@ internal sealed class RowInserter : IDisposable
         _keyJson = target.Column(shard, "key", KeyJson, Text with { Type = "JSON" }, isReserved: true);
         _rowJson = target.Column(shard, "row", RowJson, Text with { Type = "JSON" }, isReserved: true);
         target.Indexes[$"{table.Name} by key"] = [.. _key.Columns];
-        foreach (var index in catalog.Indexes.Where(index => index.Table == table.Name))
-            target.Indexes[index.Name] = [.. index.Columns.SelectMany(_row.ColumnsOf).Distinct()];
+        foreach (var index in catalog.Indexes.Where(index => index.Table == table.Name && !index.HasSeveralEntries))
+        {
+            var owner = index.Is(IndexKind.OfKey) ? _key : _row;
+            target.Indexes[index.Name] = [.. index.Paths.SelectMany(owner.ColumnsOf).Distinct()];
+        }
+
         target.Create();
         _insert = database.PrepareInsert(target.Name, target.Width);
     }
@@ -159,7 +163,9 @@ internal sealed class RowInserter : IDisposable
         public IEnumerable<ExportedColumn> Columns =>
             Column is null ? Properties.SelectMany(part => part.Columns) : [Column];
 
-        public IEnumerable<ExportedColumn> ColumnsOf(string property) => Subclasses.Prepend(this)
-            .SelectMany(one => one.Properties).Where(part => part.Name == property).SelectMany(part => part.Columns);
+        public IEnumerable<ExportedColumn> ColumnsOf(string[] path) => path is [var property, .. var rest]
+            ? Subclasses.Prepend(this).SelectMany(one => one.Properties).Where(part => part.Name == property)
+                .SelectMany(part => part.ColumnsOf(rest))
+            : Columns;
     }
 }

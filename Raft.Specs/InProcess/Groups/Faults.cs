@@ -39,6 +39,7 @@ internal static class Faults
         ProblemCode.TimersBlocked => TableFaults.BlockTimer(ward),
         ProblemCode.MigrationFailing => TableFaults.BreakMigration(ward),
         ProblemCode.TablesPaused => TableFaults.Pause(ward),
+        ProblemCode.JobFailing => TableFaults.FailJob(ward),
         ProblemCode.FillFailing => TableFaults.LeaveFill(ward),
         ProblemCode.ConversionFails => ReleaseFaults.BreakConversion(ward),
         ProblemCode.Repairing => Damage(ward),

@@ -55,6 +55,19 @@ internal static class TableFaults
         return new(ward.Leader, null, _ => ward.Cluster.Wait(ward.Leader.Group().Client.Execute(accept, Ward.Limit)));
     }
 
+    public static Fault FailJob(Ward ward)
+    {
+        var users = new UserTables(ward, nodes: 1, first: UserTables.Shortening);
+        users.Send(new UserTables.Put(1, "no domain"));
+        users.Send(new UserTables.KeepDomains());
+        ward.Pass(1);
+        return new(ward.Leader, null, _ =>
+        {
+            users.Send(new UserTables.Put(1, "ana@example.org"));
+            ward.Pass(11);
+        });
+    }
+
     public static Fault BlockTimer(Ward ward)
     {
         var users = new UserTables(ward, nodes: 1, first: Reminding);

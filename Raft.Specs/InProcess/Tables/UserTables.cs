@@ -28,6 +28,9 @@ internal sealed class UserTables
     public static OpenTables Migrating() => Release(Address.Of, (release, users) => release.Migrates(
         users, (User old) => Address.Of(old.Email), address => new User($"{address.Name}@{address.Domain}")));
 
+    public static OpenTables Shortening() => Release(email => new User(email), (release, users) => release.Visits(
+        (KeepDomains _) => users.Seek(), (_, key, user) => users.Set(key, new(Address.Of(user.Email).Domain))));
+
     public static OpenTables Rekeyed() => new(release =>
     {
         var users = release.Has<string, User>("users");
@@ -93,6 +96,9 @@ internal sealed class UserTables
 
     [RaftType("owner")]
     public sealed record Owner(string Email) : IRaftQuery<int>;
+
+    [RaftType("keep-domains")]
+    public sealed record KeepDomains : IRaftJob;
 
     public sealed record User(string Email);
 

@@ -83,6 +83,16 @@ internal sealed class OpenTables : RaftTableMachine
         where TKey : notnull
         where TOld : notnull => Migrate(version, from, into, copy, discards);
 
+    public void Visits<TJob, TBound, TKey, TRow>(
+        Func<TJob, RaftRange<TBound, RaftItem<TKey, TRow>>> range, Action<TJob, TKey, TRow> step)
+        where TJob : IRaftJob => Job(range, step);
+
+    public RaftJob Starts(IRaftJob job) => StartJob(job);
+
+    public RaftJob Removes<TKey, TRow>(RaftTable<TKey, TRow> table, TKey key)
+        where TKey : notnull
+        where TRow : notnull => StartRemoval(table, key);
+
     public void Follows(int version) => Succeeds(version);
 
     [RaftType("act")]

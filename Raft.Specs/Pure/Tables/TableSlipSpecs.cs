@@ -97,7 +97,7 @@ public sealed class TableSlipSpecs : TableBench
             release.Has<int, Party>();
             release.Has<int, Firm>("firms");
         }));
-        Assert.Contains("would ignore a unique", Refusal(release => release.Has<Login, int>()));
+        Assert.Contains("would ignore a unique", Refusal(release => release.Has<(Login, int), int>()));
         Assert.Contains("can run twice", Refusal(release => release.Runs((Charge _) => { })));
         Assert.Contains("two names for one number", Refusal(release => release.Has<int, Plan>()));
         Assert.Contains("could swap", Refusal(release => release.Has<int, (int Sold, int Left)>()));

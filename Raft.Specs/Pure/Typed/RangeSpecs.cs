@@ -136,7 +136,7 @@ public sealed class RangeSpecs
         Assert.Throws<ArgumentException>(() => loans.Seek(loan => loan.Due + 1));
         Assert.Throws<ArgumentException>(() => loans.Seek(_ => other.Due));
         Assert.Contains("Computed.Twice cannot have a [RaftIndex], because it is computed", RefusalOf<Computed>());
-        Assert.Contains("has no order", RefusalOf<Tagged>());
+        Assert.Contains("only a table can keep the index", RefusalOf<Tagged>());
         Assert.Throws<NotSupportedException>(() => new RaftMap<int, Computed>([]));
 
         static string RefusalOf<T>() => Assert.Throws<InvalidOperationException>(

@@ -202,7 +202,8 @@ internal sealed class UpgradeRun(MachineVersion old, MachineVersion next, int se
 
     private static bool IsOfChangedPast(GroupProblem problem) =>
         problem.Code is ProblemCode.ReplayDiffers or ProblemCode.ReleaseDiffers or ProblemCode.TablesIncompatible
-            or ProblemCode.IndexFailed or ProblemCode.MigrationFailing or ProblemCode.FillFailing;
+            or ProblemCode.IndexFailed or ProblemCode.MigrationFailing or ProblemCode.FillFailing
+            or ProblemCode.JobFailing;
 
     /// <summary>Each node must have the state of a new machine that applies the whole log.</summary>
     private void Compare(RaftTestCluster cluster)

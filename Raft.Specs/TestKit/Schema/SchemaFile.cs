@@ -118,8 +118,7 @@ internal static class SchemaFile
            let line =
                LineOf(part, part.Name.Replace(CatalogReplies.Prefix, Replies, StringComparison.Ordinal), part.Since)
            let indexes = catalog.Indexes.Where(index => index.Table == part.Name)
-               .OrderBy(index => index.Name, StringComparer.Ordinal).Select(index => new SchemaLine(
-                   Index, index.IsUnique ? "unique" : "plain", [("of", SchemaLine.JsonOf(index.Columns))], []))
+               .OrderBy(index => index.Name, StringComparer.Ordinal).Select(LineOf)
            select line with { Below = [.. line.Below, .. indexes] },
         .. catalog.Removals.IsEmpty ? [] : new SchemaLine[]
         {
@@ -130,6 +129,15 @@ internal static class SchemaFile
             ]),
         },
     ];
+
+    private static SchemaLine LineOf(TableIndex index) => new(
+        Index, index.IsUnique ? "unique" : "plain",
+        [
+            ("of", SchemaLine.JsonOf(index.Columns)),
+            .. index.Kind == IndexKind.Plain ? [] : new[] { ("kind", SchemaLine.JsonOf($"{index.Kind}")) },
+            .. index.Parent is null ? [] : new[] { ("references", SchemaLine.JsonOf(index.Parent)) },
+        ],
+        []);
 
     private static SchemaLine LineOf(Shape shape, string name, long parentSince)
     {
@@ -180,7 +188,10 @@ internal static class SchemaFile
         [
             .. from table in lines.Where(line => line.Type == Shape.Map)
                from line in table.Below.Where(one => one.Name == Index)
-               select new TableIndex(table.Name, [.. line.Get<string[]>("of", [])], line.Type == "unique"),
+               select new TableIndex(
+                   table.Name, [.. line.Get<string[]>("of", [])], line.Type == "unique",
+                   Kind: Enum.Parse<IndexKind>(line.Get("kind", nameof(IndexKind.Plain))),
+                   Parent: line.Get<string?>("references", null)),
         ];
         return new TableSchema(root, indexes, [], [], version, []).IsSound()
             ? At(version, root, indexes, steps) with { Removals = [.. removals] }

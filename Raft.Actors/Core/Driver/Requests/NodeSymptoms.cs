@@ -20,8 +20,8 @@ internal static class NodeSymptoms
 
     private static Symptom OnHold => new(
         ProblemCode.OnHold, null,
-        "The group is on hold after a restore or an order, so it runs no timer, effect, leader service or scheduled "
-        + "backup.");
+        "The group is on hold after a restore or an order, so it runs no timer, effect, job, leader service or "
+        + "scheduled backup.");
 
     private static IEnumerable<Symptom> OfMembers(INodeState node)
     {

@@ -125,7 +125,9 @@ internal sealed record GroupProblems(string? Group, long? MaxApplyLag = null)
 
     /// <summary>Each index and each fill is a problem of its own, which only its sentence names.</summary>
     private static string? SubjectOf(GroupProblem problem) =>
-        problem.Code is ProblemCode.IndexFailed or ProblemCode.FillFailing ? problem.Symptom.Sentence : null;
+        problem.Code is ProblemCode.IndexFailed or ProblemCode.FillFailing or ProblemCode.JobFailing
+            ? problem.Symptom.Sentence
+            : null;
 
     private Remedies RemediesFor(ClusterConfiguration members) => new(Group, members) { PlacedSet = PlacedSet };
 

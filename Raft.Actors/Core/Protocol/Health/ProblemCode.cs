@@ -53,6 +53,7 @@ internal enum ProblemCode
     MigrationFailing,
     TablesPaused,
     FillFailing,
+    JobFailing,
     TimersBlocked,
     EffectsFailing,
     OnHold,

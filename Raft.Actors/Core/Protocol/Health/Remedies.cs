@@ -169,6 +169,9 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "previous release. Then activate the version again.", null),
         ProblemCode.TablesPaused => ("Finish the rollout, and run raft activate. Or roll back.", null),
         ProblemCode.FillFailing => ("No data is lost. Correct that row, and the work continues.", null),
+        ProblemCode.JobFailing => (
+            "Correct that row, or deploy a release that can do it, and the job goes on by itself within ten seconds. "
+            + "Or end it with raft tables --cancel-job and its number; the rows that it has done stay changed.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending, and all later ones wait behind it. Deploy a release that knows its command, or "
             + "end it with CancelTimer. If only a property is unknown, you can also drop that and activate the drop.",

@@ -6,7 +6,7 @@ namespace Raft.Actors.Machines;
 internal abstract class MapIndex<TKey, TValue>
 {
     private static readonly Lazy<MapIndex<TKey, TValue>[]> Declared =
-        new(() => [.. IndexedMembers.Of(typeof(TValue)).Select(Create)]);
+        new(() => [.. IndexedMembers.Of(typeof(TValue)).Where(index => index.IsPlain).Select(Create)]);
 
     /// <summary>Builds the indexes that the type of the values declares.</summary>
     /// <exception cref="NotSupportedException">A marked member cannot have an index.</exception>

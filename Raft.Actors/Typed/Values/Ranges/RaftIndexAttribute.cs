@@ -7,7 +7,9 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <remarks>
 /// The properties must be stored and not computed, and have types that can be keys. Any release can add or remove an
-/// index.
+/// index. A table can also index a nested property (<c>[RaftIndex("Address.City")]</c> on the record), a part of its
+/// key (<c>[RaftIndex("key.Item2")]</c>), and the items of a <see cref="RaftList{T}"/> or <see cref="RaftSet{T}"/> that
+/// is the first property of the index.
 /// </remarks>
 [AttributeUsage(
     AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Class
@@ -36,6 +38,18 @@ public sealed class RaftIndexAttribute : Attribute
     /// index, so any release can replace one by the other.
     /// </summary>
     public bool UniqueInShard { get; init; }
+
+    /// <summary>
+    /// Whether the strings of a table's index are compared without their case, in searches and for
+    /// <see cref="Unique"/>. It uses Unicode's case folding, and no culture.
+    /// </summary>
+    public bool IgnoreCase { get; init; }
+
+    /// <summary>
+    /// Whether a table's index has each word of a string, in any case, for <c>SeekWords</c>. A word is a run of letters
+    /// and digits in any script.
+    /// </summary>
+    public bool Words { get; init; }
 
     internal bool RefusesDuplicates => Unique || UniqueInShard;
 }

@@ -10,7 +10,7 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <param name="items">The items.</param>
 [CollectionBuilder(typeof(RaftCollections), nameof(RaftCollections.CreateList))]
-public sealed class RaftList<T>(IEnumerable<T> items) : IReadOnlyList<T>
+public sealed class RaftList<T>(IEnumerable<T> items) : IReadOnlyList<T>, IRaftCollection<T>
 {
     private readonly ImmutableList<T> _items = ImmutableList<T>.Empty.AddRange(items);
 

@@ -11,7 +11,7 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <typeparam name="T">A string, number, enum, GUID or date, or a tuple or a sealed record of these.</typeparam>
 [CollectionBuilder(typeof(RaftCollections), nameof(RaftCollections.CreateSet))]
-public sealed class RaftSet<T> : IReadOnlyCollection<T>
+public sealed class RaftSet<T> : IRaftCollection<T>
 {
     /// <summary>Creates a set.</summary>
     /// <exception cref="NotSupportedException">The type cannot be a key.</exception>

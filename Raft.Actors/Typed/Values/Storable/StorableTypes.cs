@@ -100,6 +100,9 @@ internal sealed class StorableTypes(JsonSerializerOptions? given, bool isReply)
             throw Refusal(path, problem);
         if (kind == typeof(RaftMap<,>) && !isReply && IndexedMembers.Of(items[1]).Any(index => index.IsUnique))
             throw Refusal(path, $"{TypeNames.Show(items[1])} has a unique index, which only a table enforces");
+        if (kind == typeof(RaftMap<,>) && !isReply
+            && IndexedMembers.Of(items[1]).Find(index => !index.IsPlain || index.Reference is not null) is { } other)
+            throw Refusal(path, $"only a table can keep the index or reference of {items[1].Name}.{other.Name}");
         if (IsCollection(type) || (isReply && kind == typeof(IReadOnlyList<>)))
             Array.ForEach(items, item => Check(item, $"{path}[]"));
         else if (isReply && type.IsSZArray)

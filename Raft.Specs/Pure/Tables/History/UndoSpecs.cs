@@ -296,6 +296,21 @@ public sealed class UndoSpecs : HistoryBench
         Assert.Equal(0, Read(() => items.Count));
     }
 
+    [Fact]
+    public void The_steps_of_a_removal_come_back_with_each_parent_before_its_children()
+    {
+        var nodes = Start<Node>();
+        DoAt(1, () => Enumerable.Range(1, 9).ToList().ForEach(key => nodes.Set(key, new(key == 1 ? null : key / 2))));
+        DoAt(Wrong, () => Machine.Removes(nodes, 1));
+        FinishChores();
+
+        var lines = Undo().SelectMany(one => one.Lines).ToList();
+        History = lines[0].History;
+        lines.ForEach(line => Commit(new CorrectionOrder("ana", 1, new(CorrectionMode.Apply, "undo", [line])).Write()));
+
+        Assert.Equal((3, 9), (lines.Count, Read(() => nodes.Count)));
+    }
+
     private static IEnumerable<string> Changes(List<(UndoStep Step, List<Correction> Lines)> steps) => steps
         .SelectMany(one => one.Lines).SelectMany(line => line.Rows)
         .Select(row => $"{row.Key}: {row.Before?.GetRawText()} -> {row.After?.GetRawText()}");
@@ -323,6 +338,8 @@ public sealed class UndoSpecs : HistoryBench
     private sealed record Pay([RaftOnce] int Id) : IRaftCommand<int>;
 
     private sealed record User([RaftIndex(Unique = true)] string Mail);
+
+    private sealed record Node([RaftReferences("items", OnDelete = OnDelete.Cascade)] int? Parent);
 
     private sealed record First(int Size);
 

@@ -235,7 +235,7 @@ public sealed class ConvertedTableSpecs : ConversionBench
         var catalog = release.Engine.Binding.Declared;
 
         Assert.Equal((2, 2), (catalog.Version, catalog.CompleteVersion));
-        Assert.NotNull(TableCatalog.ColumnOf(catalog.Root.Find("items"), "Amount"));
+        Assert.NotNull(catalog.Root.Find("items")!.Parts[1].Find("Amount"));
     }
 
     [Fact]

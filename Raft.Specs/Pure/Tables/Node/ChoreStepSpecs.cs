@@ -15,7 +15,14 @@ public sealed class ChoreStepSpecs : TableBench
         var view = Engine.Disk.Rows.View;
         var state = TableState.Empty(Engine.Schema)
             .After([.. view.From(Actors.Storage.State.Row.Key(TableHead.Meta))], view.Head.Position);
-        var tables = new TableTransaction(new(view), state) { RowsOfAChore = 99, IsStepOver = () => rowsInTime-- <= 0 };
+
+        // Each row takes one tick. The clock is read twice before the first.
+        var readings = -1;
+        var tables = new TableTransaction(new(view), state)
+        {
+            RowsOfAChore = 99,
+            Clock = new(() => TimeSpan.FromTicks(Math.Max(0, readings++)), TimeSpan.FromTicks(rowsInTime)),
+        };
 
         new TableChore(Engine.Release, tables, ClockMs).Run(mayGrow: true);
 

@@ -68,7 +68,7 @@ internal static class TableMutants
         new("tables: a half-built index admits a duplicate", nameof(TableJob),
             "IsStuck && KeepsDuplicates && !End.IsEmpty", "KeepsDuplicates") { Spec = Indexes },
         new("tables: nulls collide in a unique index", nameof(IndexEntries),
-            "!index.IsUnique || values.HasNull", "!index.IsUnique") { Spec = Indexes },
+            "!index.IsUnique || value.HasNull", "!index.IsUnique") { Spec = Indexes },
         new("tables: times with offsets sort by their local time", nameof(KeyBytes),
             "GetDateTimeOffset().UtcTicks", "GetDateTimeOffset().Ticks") { Spec = nameof(TableOrderSpecs) },
         new("tables: a repeated command runs again", nameof(TableHandlers),

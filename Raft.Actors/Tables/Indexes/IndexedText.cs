@@ -1,0 +1,95 @@
+using System.Collections.Frozen;
+using System.Text;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>
+/// How an index ignores case, and what it takes for a word. A row's old entries are computed again to delete them, so
+/// these rules never change, and use nothing of the runtime's own Unicode data.
+/// </summary>
+internal static class IndexedText
+{
+    /// <summary>Only the beginning of a longer word counts, so that its entry fits.</summary>
+    private const int MaxWordLength = 256;
+
+    private static readonly FrozenDictionary<int, string> Foldings = AllFoldings();
+
+    /// <summary>Where the scripts without spaces begin and end: Thai, Lao, Myanmar, Khmer, kana and Han.</summary>
+    private static ReadOnlySpan<int> UnspacedBorders =>
+    [
+        0xE00, 0xF00, 0x1000, 0x10A0, 0x1780, 0x1800, 0x3005, 0x3008, 0x3040, 0x3100, 0x31F0, 0x3200, 0x3400, 0xA000,
+        0xF900, 0xFB00, 0xFF66, 0xFFA0, 0x20000, 0x40000,
+    ];
+
+    /// <summary>Unicode's full case folding, in which "Straße" equals "STRASSE".</summary>
+    public static string Fold(string text)
+    {
+        var folded = new StringBuilder(text.Length);
+        for (var at = 0; at < text.Length;)
+        {
+            var (point, length) = PointAt(text, at);
+            _ = Foldings.TryGetValue(point, out var other) ? folded.Append(other) : folded.Append(text, at, length);
+            at += length;
+        }
+
+        return folded.ToString();
+    }
+
+    /// <summary>
+    /// The folded runs of letters, marks and numbers, in their order. In a script without spaces, each character and
+    /// each pair of neighbours is a word, so a search finds the rows that have all pairs of its own text.
+    /// </summary>
+    public static List<string> WordsOf(string text)
+    {
+        text = Fold(text);
+        var (words, start, neighbour) = (new List<string>(), 0, -1);
+        for (var at = 0; at < text.Length;)
+        {
+            var (point, length) = PointAt(text, at);
+            var isInWord = IsWithin(UnicodeTables.WordBorders, point);
+            var isUnspaced = isInWord && IsWithin(UnspacedBorders, point);
+            if (!isInWord || isUnspaced)
+            {
+                Add(start, at);
+                start = at + length;
+            }
+
+            if (isUnspaced)
+                Add(at, at + length);
+            if (isUnspaced && neighbour >= 0)
+                Add(neighbour, at + length);
+            neighbour = isUnspaced ? at : -1;
+            at += length;
+        }
+
+        Add(start, text.Length);
+        return words;
+
+        void Add(int from, int to)
+        {
+            if (to > from)
+                words.Add(text.Substring(from, Math.Min(to - from, MaxWordLength)));
+        }
+    }
+
+    /// <summary>Half of a surrogate pair stays as it is, and is no part of a word.</summary>
+    private static (int Point, int Length) PointAt(string text, int at) =>
+        Rune.TryGetRuneAt(text, at, out var rune) ? (rune.Value, rune.Utf16SequenceLength) : (text[at], 1);
+
+    private static bool IsWithin(ReadOnlySpan<int> borders, int point) =>
+        borders.BinarySearch(point) is var at && (at >= 0 ? at + 1 : ~at) % 2 == 1;
+
+    private static FrozenDictionary<int, string> AllFoldings()
+    {
+        var all = new Dictionary<int, string>();
+        for (var run = UnicodeTables.FoldedRuns; run is [var first, var last, var step, var folded, ..]; run = run[4..])
+        {
+            for (var point = first; point <= last; point += step)
+                all[point] = char.ConvertFromUtf32(folded + point - first);
+        }
+
+        foreach (var points in UnicodeTables.Expansions.ToArray().Chunk(4))
+            all[points[0]] = string.Concat(points.Skip(1).Where(point => point != 0).Select(char.ConvertFromUtf32));
+        return all.ToFrozenDictionary();
+    }
+}

@@ -1,0 +1,83 @@
+using Raft.Actors.Storage.State;
+
+namespace Raft.Actors.Machines;
+
+/// <summary>What a step of an application's job needs of its entry.</summary>
+/// <param name="Context">The entry's context.</param>
+/// <param name="Leader">What only the leader knows.</param>
+/// <param name="AwaitsHandover">See <see cref="ReleaseHandover.Request"/>.</param>
+internal readonly record struct JobInputs(CommandContext Context, ILeaderInputs Leader, Func<bool> AwaitsHandover);
+
+/// <summary>
+/// One step of a job that a command has started. It treats each row as a small command, so the references, the timers
+/// and a migration's copy are in order after any of them, and the step can end there.
+/// </summary>
+/// <param name="release">The leader's release.</param>
+/// <param name="tables">The transaction.</param>
+/// <param name="inputs">The entry.</param>
+/// <param name="whyFull">Why the step must not add data, or null.</param>
+internal sealed class JobStep(TableRelease release, TableTransaction tables, JobInputs inputs, string? whyFull)
+    : IDisposable
+{
+    private readonly TableScope _scope =
+        new(release.Handlers, tables, tables.Before.Work with { Touched = [] }, inputs.Context)
+        {
+            Leader = inputs.Leader,
+        };
+
+    private readonly RowChanges _before = tables.Rows.Changes.Copy();
+    private readonly MigrationCopy? _copy = MigrationCopy.In(release, tables);
+
+    /// <exception cref="CommandFailedException">The job cannot take a step now.</exception>
+    public JobPlan PlanOf(TableJob job)
+    {
+        var table = release.TableOf(job.Subject) ?? throw StoredJson.Unknown($"the table {job.Subject}");
+        if (tables.Catalog.MigrationOf(job.Subject, list: "") != job.Version)
+            throw new CommandFailedException(
+                $"a migration has given {job.Subject} other keys since it began. Cancel it, and start another");
+        tables.CommandName = job.Order!.Command;
+        if (job.Kind == JobKind.Remove)
+            return new(job, new RemovalWalk(release, tables).Below(table, job.End), Remove);
+
+        var declared = release.Jobs.GetValueOrDefault(job.Order.Name)
+            ?? throw StoredJson.Unknown($"the job '{job.Order.Name}'");
+        var (_, read) = release.Handlers.ReadCommand(new JobRecords(tables).CommandOf(job.Order));
+        var command = read.Value ?? throw TableFailure.NeedsUpgrade(read.Problem);
+        var range = declared.RangeIn(release, tables, command);
+        if (range.Table != table)
+            throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has {range.Table.Name}");
+        tables.HandlerCode = declared.Code;
+        return new VisitedRows(tables, range, job).Plan(row =>
+        {
+            declared.Step(command, table.KeyIn(tables, row), table.Give(tables, row));
+            Settle();
+        });
+    }
+
+    public void Dispose() => _scope.Dispose();
+
+    private string? Remove(Row row)
+    {
+        release.TableOf(tables.Binding.TableOf(row)!.Stored.Name)!.Delete(tables, row, cascades: true);
+        Settle();
+        return null;
+    }
+
+    private void Settle()
+    {
+        tables.ThrowIfFailed();
+        if (_scope.Missing is { } caught)
+            throw caught;
+        tables.CheckReferences();
+        TableGrowth.Check(tables, _before, _scope.PendingWork, whyFull);
+        if (_scope.PendingWork.Touched is { IsEmpty: false } || _scope.Stamp is not null)
+        {
+            var work = _scope.PendingWork.At(_scope.Stamp?.UtcMs ?? 0);
+            foreach (var row in PendingWorkRows.Between(tables.Before.Work, work))
+                tables.Rows.Put(row);
+            _scope.Change(work with { Touched = [] });
+        }
+
+        _copy?.Follow(otherBytes: 0);
+    }
+}

@@ -1,0 +1,29 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Jobs;
+
+/// <summary>Follows jobs as a client does. A step has three rows.</summary>
+public abstract class JobBench : TableBench
+{
+    private protected RaftJob? StateOf(RaftJob job) =>
+        JobMessages.Read(Engine.Query(JobMessages.Request(TableRequestKind.AskJob, job.Id)));
+
+    private protected RaftJob Cancel(RaftJob job) =>
+        JobMessages.Read(Commit(JobMessages.Request(TableRequestKind.CancelJob, job.Id)))!;
+
+    private protected RaftJob Start(Func<RaftJob> handler)
+    {
+        RaftJob job = null!;
+        Do(() => job = handler());
+        return job;
+    }
+
+    private protected void Step() => Request(TableRequestKind.Chore);
+
+    private protected (RaftJobState State, long RowsDone) Finish(RaftJob job)
+    {
+        ClockMs += 10_000;
+        FinishChores();
+        return (StateOf(job)!.State, StateOf(job)!.RowsDone);
+    }
+}

@@ -1,0 +1,62 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Jobs;
+
+public sealed class RemovalJobSpecs : JobBench
+{
+    private readonly RaftTable<int, Node> _nodes;
+
+    public RemovalJobSpecs() => _nodes = Deploy<Node>();
+
+    [Fact]
+    public void Each_row_goes_after_its_children_and_the_first_takes_no_new_ones()
+    {
+        Load(_nodes, 40, key => new(key == 1 ? null : key / 2));
+        var job = Start(() => Machine.Removes(_nodes, 2));
+
+        Assert.EndsWith("which is being removed", Fails(() => Do(() => _nodes.Set(41, new(2)))));
+        Assert.Equal(job.Id, Start(() => Machine.Removes(_nodes, 2)).Id);
+        for (; StateOf(job)!.State == RaftJobState.Running; Step())
+            Assert.True(Read(() => _nodes.Seek().All(one => one.Value.Parent is not { } up || _nodes.ContainsKey(up))));
+
+        Assert.Equal((RaftJobState.Done, 24), Finish(job));
+        Assert.Equal(16, Read(() => _nodes.Count));
+    }
+
+    [Fact]
+    public void A_cycle_goes_as_a_whole_after_all_that_hangs_on_it()
+    {
+        Load(_nodes, 20, key => new(key < 3 ? key + 1 : key == 3 ? 1 : 3));
+
+        Assert.Equal(RaftJobState.Done, Finish(Start(() => Machine.Removes(_nodes, 1))).State);
+        Assert.Equal(0, Read(() => _nodes.Count));
+    }
+
+    [Fact]
+    public void A_reference_without_a_cascade_refuses_the_start_or_stops_the_job_before_the_children_of_its_parent()
+    {
+        Load(_nodes, 4, key => key == 4 ? new(null, Pin: 2) : new(key == 1 ? null : key - 1));
+
+        Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 2))));
+        var job = Start(() => Machine.Removes(_nodes, 1));
+        Assert.Equal((RaftJobState.Failed, 0), Finish(job));
+        Do(() => _nodes.Remove(4));
+        Assert.Equal((RaftJobState.Done, 3), Finish(job));
+    }
+
+    [Fact]
+    public void A_new_row_with_the_same_key_waits_for_the_end_of_the_job()
+    {
+        Load(_nodes, 1, _ => new(null));
+        var job = Start(() => Machine.Removes(_nodes, 1));
+        Do(() => _nodes.Remove(1));
+
+        Waits(() => Do(() => _nodes.Set(1, new(null))));
+        Assert.Equal((RaftJobState.Done, 0), Finish(job));
+        Assert.Equal(RaftJobState.Done, Start(() => Machine.Removes(_nodes, 1)).State);
+        Do(() => _nodes.Set(1, new(null)));
+    }
+
+    private sealed record Node(
+        [RaftReferences("items", OnDelete = OnDelete.Cascade)] int? Parent, [RaftReferences("items")] int? Pin = null);
+}
