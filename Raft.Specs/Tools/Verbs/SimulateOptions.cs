@@ -51,6 +51,9 @@ internal sealed record SimulateOptions
     /// <summary>Whether generated programs with tables go through their releases.</summary>
     public bool Programs { get; private init; }
 
+    /// <summary>Whether a program with jobs and references runs instead.</summary>
+    public bool Jobs { get; private init; }
+
     /// <summary>Whether an operator works on the clusters, and makes mistakes.</summary>
     public bool Operator { get; private init; }
 
@@ -99,6 +102,7 @@ internal sealed record SimulateOptions
         var shard = verb.Flag("--shard-restore", "With operators who restore a shard while its hosts run and crash");
         var placement = verb.Flag("--placement", "With seven hosts in three zones that place the shards of a set");
         var programs = verb.Flag("--programs", "With generated records and releases of tables, against a plain model");
+        var jobs = verb.Flag("--jobs", "With jobs, references and other writers, through rollbacks and a migration");
         var trace = verb.Flag("--trace", "Print every event of one seed");
         var record = verb.Text("--record", "FILE", "Record one seed; \"Open recording\" on the dashboard plays it");
         var mutants = verb.Flag("--mutants", "Break the source in known ways, and show which faults are found");
@@ -125,6 +129,7 @@ internal sealed record SimulateOptions
             ShardRestore = shard(line),
             Placement = placement(line),
             Programs = programs(line),
+            Jobs = jobs(line),
             Trace = trace(line),
             Record = record(line),
             Mutants = mutants(line) || mutant(line) is not null,
@@ -161,6 +166,8 @@ internal sealed record SimulateOptions
             throw new UsageException("--placement takes only --seeds, --seed, --minutes and --trace");
         if (Programs && (Operator || others != new SimulateOptions { Programs = true }))
             throw new UsageException("--programs takes only --seeds, --seed, --minutes and --trace");
+        if (Jobs && (Operator || others != new SimulateOptions { Jobs = true }))
+            throw new UsageException("--jobs takes only --seeds, --seed, --minutes and --trace");
         return Operator && others != new SimulateOptions { Journal = Journal }
             ? throw new UsageException("--operator takes only --seeds, --seed, --minutes, --journal and --trace")
             : this;

@@ -5,6 +5,7 @@ using Raft.Specs.Pure.Groups.Shards.Restore;
 using Raft.Specs.Pure.Operations;
 using Raft.Specs.Pure.Operations.Slips;
 using Raft.Specs.Pure.Tables.Fixtures.Programs;
+using Raft.Specs.Pure.Tables.Jobs;
 using Raft.Testing.Simulation;
 using Spectre.Console;
 
@@ -50,6 +51,8 @@ internal static class SimulateVerb
             return PlacementRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Programs)
             return ProgramRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
+        if (options.Jobs)
+            return JobRun.Of(options.Seed ?? 1, output.WriteLine).Failure is null ? 0 : 1;
         if (options.Operator)
             return OperatorRun.Of(options.Seed ?? 1, output.WriteLine, options.Journal).Failure is null ? 0 : 1;
         var result = SimulationRun.Run(options.Narrow(SimulationPlan.Draw(options.Seed ?? 1)), output.WriteLine);
@@ -86,6 +89,9 @@ internal static class SimulateVerb
         if (options.Programs)
             return EventsTable.Run(options.Seed ?? 1, seeds, limit, $"{Command} simulate --programs", seed =>
                 ProgramRun.Of(seed) is var run ? (seed, run.Events, run.Failure) : default);
+        if (options.Jobs)
+            return EventsTable.Run(options.Seed ?? 1, seeds, limit, $"{Command} simulate --jobs", seed =>
+                JobRun.Of(seed) is var run ? (seed, run.Events, run.Failure) : default);
         if (options.Operator)
             return OperatorTable.Run(options.Seed ?? 1, seeds, limit, Command, options.Journal);
         var live = !Console.IsOutputRedirected;

@@ -17,7 +17,7 @@ internal static partial class MutantList
         .. OverloadMutants.All,
         .. TypedMutants.All, .. JournalMutants.All, .. TableMutants.All, .. ShortcutMutants.All,
         .. RolloutMutants.All, .. MigrationMutants.All, .. CatalogMutants.All, .. CorrectionMutants.All,
-        .. LogBackupMutants.All, .. ProgramMutants.All,
+        .. LogBackupMutants.All, .. ProgramMutants.All, .. JobMutants.All,
     ];
 
     private static readonly IReadOnlyList<Mutant> OfTheContainers =

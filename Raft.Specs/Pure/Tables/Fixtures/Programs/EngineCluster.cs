@@ -1,126 +1,16 @@
-using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
-
 namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
 
-/// <summary>
-/// The tables of three nodes on one log, without the consensus that the other simulations run. A leader drafts results
-/// on top of uncommitted ones, an election can lose those, and a node that restarts replays the log from its snapshot.
-/// Each entry keeps the model after it.
-/// </summary>
-internal sealed class EngineCluster : ILeaderInputs
+/// <summary>Three nodes with the releases of a generated program.</summary>
+internal sealed class EngineCluster : SimulatedEngines<GeneratedMachine, PlainModel>
 {
-    private readonly List<(CommandContext Context, ReadOnlyMemory<byte> Payload, PlainModel After)> _log = [];
-    private readonly Random _random;
-    private int _committed;
-    private long _term;
-
     public EngineCluster(GeneratedRelease first, Random random)
-    {
-        (_random, Nodes) = (random, [new(), new(), new()]);
-        Leader = Nodes[0];
-        Array.ForEach(Nodes, node => Start(node, first, Flaw.None));
-    }
-
-    public Node[] Nodes { get; }
-
-    public Node Leader { get; private set; }
-
-    /// <summary>The model after the last entry, whether that is committed or not.</summary>
-    public PlainModel Latest => ModelAt(_log.Count);
-
-    bool ILeaderInputs.Records => true;
-
-    bool ILeaderInputs.HasSafeDefaults => true;
-
-    int ILeaderInputs.MaxCommandBytes => 1 << 20;
-
-    long ILeaderInputs.SpareBytes => long.MaxValue;
-
-    public PlainModel ModelAt(int entries) => entries == 0 ? PlainModel.Empty : _log[entries - 1].After;
+        : base(PlainModel.Empty, random) => Array.ForEach(Nodes, node => Start(node, first, Flaw.None));
 
     /// <summary>The node restarts with a build.</summary>
-    public void Start(Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false)
+    public void Start(Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false) => Start(node, () =>
     {
-        var engine = (node.Machine = new(release, flaw, lacksNotes)).Engine;
-        (engine.RowsOfAChore, engine.HasSafeDefaults, engine.Node) = (2, true, new NodeId("node"));
-        engine.Migrations.Build = (10 * release.Number) + (int)flaw;
-        if (node.Snapshot.Image is { } image)
-            engine.Restore(new MemoryStream(image));
-        node.Applied = node.Snapshot.Entries;
-        if (node == Leader)
-            Elect(Nodes[_random.Next(Nodes.Length)] is { Machine: not null } other ? other : node);
-    }
-
-    public void Elect(Node node)
-    {
-        var kept = _random.Next(_committed, _log.Count + 1);
-        _log.RemoveRange(kept, _log.Count - kept);
-        (Leader, _term) = (node, _term + 1);
-        node.Engine.Begin();
-        foreach (var (context, payload, _) in _log.Skip(node.Applied))
-            node.Engine.Rehearse(context, payload, isInLog: true, this);
-    }
-
-    /// <summary>Appends the result of a proposal, with the model that follows from it.</summary>
-    public void Propose(ReadOnlyMemory<byte> proposal, Func<Rehearsed, TableResult, PlainModel> after)
-    {
-        var context = new CommandContext(_log.Count + 1, _term);
-        var rehearsed = Leader.Engine.Rehearse(context, proposal, isInLog: false, this);
-        _log.Add((context, rehearsed.Payload, after(rehearsed, TableResult.Read(rehearsed.Payload, _log.Count))));
-    }
-
-    public void Commit() => _committed = _log.Count;
-
-    public void CatchUp(Node node)
-    {
-        for (; node.Applied < _committed; node.Applied++)
-        {
-            try
-            {
-                node.Engine.Apply(_log[node.Applied].Context, _log[node.Applied].Payload);
-            }
-            catch (CommandFailedException)
-            {
-                // Its caller has got that from the rehearsal.
-            }
-        }
-    }
-
-    public static (byte[]? Image, int Entries) Snapshot(Node node)
-    {
-        using var bytes = new MemoryStream();
-        using var view = (IMachineView)node.Engine.Disk.Capture();
-        view.WriteTo(bytes);
-        return node.Snapshot = (bytes.ToArray(), node.Applied);
-    }
-
-    /// <summary>All nodes go back to a backup.</summary>
-    public void Restore((byte[]? Image, int Entries) backup)
-    {
-        _log.RemoveRange(_committed = backup.Entries, _log.Count - backup.Entries);
-        Array.ForEach(Nodes, node => (node.Snapshot, node.Applied) = (backup, backup.Entries));
-        Array.ForEach(Nodes, node => Start(node, node.Machine.Release, node.Machine.Flaw));
-        Elect(Leader);
-    }
-
-    bool ILeaderInputs.MayUse(int level) => true;
-
-    long? ILeaderInputs.UtcMs() => 1;
-
-    byte[] ILeaderInputs.NewSeed() => new byte[ILeaderInputs.SeedBytes];
-
-    internal sealed class Node
-    {
-        public GeneratedMachine Machine { get; set; } = null!;
-
-        public TableEngine Engine => Machine.Engine;
-
-        public ReleasePlan Plan => Machine.Release.Plan;
-
-        /// <summary>The number of entries that it has applied.</summary>
-        public int Applied { get; set; }
-
-        public (byte[]? Image, int Entries) Snapshot { get; set; }
-    }
+        var machine = new GeneratedMachine(release, flaw, lacksNotes);
+        machine.Engine.Migrations.Build = (10 * release.Number) + (int)flaw;
+        return machine;
+    });
 }

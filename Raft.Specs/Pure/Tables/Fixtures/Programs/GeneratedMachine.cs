@@ -45,6 +45,8 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     public GeneratedRelease Release => _release;
 
+    public ReleasePlan Plan => _release.Plan;
+
     private TableAccess Access => _rows.Access;
 
     private string[] Discards => Flaw == Flaw.NamesNoDiscard ? [] : _release.Discards;

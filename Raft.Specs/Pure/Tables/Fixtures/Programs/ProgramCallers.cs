@@ -31,12 +31,12 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
     {
         var row = Drawn(sender.Plan, key);
         SendRow("save", sender, sender.Save, key, new() { ["Row"] = row }, model =>
-            model.Set(sender.Plan, cluster.Leader.Plan, key, row));
+            model.Set(sender.Plan, cluster.Leader.Machine.Plan, key, row));
     }
 
     public void Edit(GeneratedRelease sender, int key)
     {
-        var (leader, patch) = (cluster.Leader.Plan, sender.Plan.Patch.Draw(random)!.AsObject());
+        var (leader, patch) = (cluster.Leader.Machine.Plan, sender.Plan.Patch.Draw(random)!.AsObject());
         SendRow("edit", sender, sender.Change, key, new() { ["Patch"] = patch }, model =>
         {
             var edited = leader.Row.View(model.RowFor(leader, key))!;
@@ -47,7 +47,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
 
     public void Copy(int key)
     {
-        var (leader, to) = (cluster.Leader.Plan, random.Next(Keys));
+        var (leader, to) = (cluster.Leader.Machine.Plan, random.Next(Keys));
         var title = random.Next(3) == 0 ? null : (string?)leader.Title.Draw(random);
         Remove(to);
         Send("copy", new GeneratedMachine.Copy(key, to, title), typeof(bool), (model, _) =>
@@ -59,7 +59,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
     {
         if (CodeOf(from) != CodeOf(to))
             Send("copy over", new GeneratedMachine.Copy(from, to, null, Replaces: true), typeof(bool), (model, _) =>
-                model.CopyOver(cluster.Leader.Plan, newest.Plan, from, to));
+                model.CopyOver(cluster.Leader.Machine.Plan, newest.Plan, from, to));
 
         int? CodeOf(int key) => (int?)cluster.Latest.Rows.GetValueOrDefault(key)?["Code"];
     }
@@ -77,19 +77,19 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         if (Ask("count", node, new GeneratedMachine.CountOf(key), counted.GetType()) is { } got && !counted.Equals(got))
             throw new CheckFailed($"{key} has {got}, and the model {counted}");
         var reply = Ask("load", node, ObjectOf(new JsonObject { ["Key"] = key }, caller.Load), caller.Reply);
-        Compare(caller, reply, model.ReplyOf(node.Plan, key), model);
+        Compare(caller, reply, model.ReplyOf(node.Machine.Plan, key), model);
         return reply is not null;
     }
 
     public void Find(EngineCluster.Node node)
     {
-        var indexed = node.Plan.Row.Parts.Where(part => part.IsIndexed).ToList();
+        var indexed = node.Machine.Plan.Row.Parts.Where(part => part.IsIndexed).ToList();
         var property = indexed[random.Next(indexed.Count)];
-        var row = cluster.ModelAt(node.Applied).RowFor(node.Plan, random.Next(Keys));
+        var row = cluster.ModelAt(node.Applied).RowFor(node.Machine.Plan, random.Next(Keys));
         if ((row?[property.Name] ?? property.Draw(random))?.ToJsonString() is not { } json
             || Ask("find", node, new GeneratedMachine.Find(property.CodeName, json), typeof(int[])) is not int[] keys)
             return;
-        var expected = cluster.ModelAt(node.Applied).Find(node.Plan, property, JsonNode.Parse(json));
+        var expected = cluster.ModelAt(node.Applied).Find(node.Machine.Plan, property, JsonNode.Parse(json));
         if (!keys.SequenceEqual(expected))
             throw new CheckFailed(
                 $"{property.Name} = {json} finds {string.Join(' ', keys)}, and the model {string.Join(' ', expected)}");
@@ -137,7 +137,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
                 if (sender.Plan.HasLimit)
                     model = model with { Limits = model.Limits.SetItem(key, id[^1]) };
                 model = model with { Counts = model.Counts.SetItem(key, model.Counts.GetValueOrDefault(key) + 1) };
-                model = model with { Replies = model.Replies.Add(id, model.ReplyOf(cluster.Leader.Plan, key)) };
+                model = model with { Replies = model.Replies.Add(id, model.ReplyOf(cluster.Leader.Machine.Plan, key)) };
             }
             else
                 note("a repeated request");
@@ -163,7 +163,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         var refusal = Send(kind, command, sender.Reply, (model, reply) =>
         {
             var next = change(model);
-            Compare(sender, reply, next.ReplyOf(cluster.Leader.Plan, key), next);
+            Compare(sender, reply, next.ReplyOf(cluster.Leader.Machine.Plan, key), next);
             return next;
         });
         if (isNew && refusal?.Contains("would lose", StringComparison.Ordinal) == true)

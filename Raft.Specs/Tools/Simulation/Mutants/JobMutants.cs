@@ -1,0 +1,29 @@
+using Raft.Actors.Machines;
+using Raft.Specs.Pure.Tables.Indexes;
+using Raft.Specs.Pure.Tables.Jobs;
+
+namespace Raft.Specs.Tools.Simulation.Mutants;
+
+/// <summary>Bugs in jobs, references, and the indexes that have several entries for a row.</summary>
+internal static class JobMutants
+{
+    private const string Simulated = nameof(JobSimulationSpecs), InSql = nameof(SqlReferenceSpecs);
+
+    public static readonly IReadOnlyList<Mutant> All =
+    [
+        new("jobs: a row that a step has moved is visited again", nameof(VisitedRows),
+            "one.IsAdded && IsAhead(", "one.IsAdded && !IsAhead(") { Spec = Simulated },
+        new("jobs: the rows of an index keep its order", nameof(TableScan),
+            "return HasOneValue ? rows", "return HasOneValue || name.IsEmpty ? rows") { Spec = Simulated },
+        new("jobs: the copy of a migration misses a step", nameof(JobStep),
+            "_copy?.Follow(otherBytes: 0);", "_ = _copy;") { Spec = Simulated },
+        new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
+            "link.Parent) is not null))", "link.Parent) is { RowsDone: < 0 }))") { Spec = Simulated },
+        new("jobs: a release without a reference removes a parent", nameof(ReferenceChecks),
+            "if (!exists && link.IsRemoval)", "if (exists && !link.IsRemoval && _links.Count < 0)") { Spec = Simulated },
+        new("jobs: a row comes once for each of its items", nameof(TableScan),
+            "Entries().Where(IsFirstOfItsRow)", "Entries().Where(one => IsFirstOfItsRow(one) | true)") { Spec = InSql },
+        new("jobs: a migration leaves an orphan", nameof(CopiedReferences),
+            "|| table.Name == reference.Parent", "") { Spec = nameof(ReferenceSpecs) },
+    ];
+}
