@@ -84,8 +84,10 @@ const column = ({ name, type }) => el("li", {}, name, " ", el("span", { class: "
 function progress({ name, state, rowsDone, problems }, rows) {
   const isRunning = !(state in TONES);
   const total = Math.max(rows, rowsDone ?? 0);
+  const hasTotal = !name.startsWith("job ");      // nobody knows how many rows a job's range will have
+  const done = hasTotal ? `${count(rowsDone)} of ${count(total)} rows` : `${count(rowsDone)} rows done`;
   return el("li", {}, code(name), " ",
-    el("span", { class: TONES[state] ?? "state" }, isRunning ? `${state}, ${count(rowsDone)} of ${count(total)} rows` : state),
-    ...isRunning ? [el("progress", { max: total, value: rowsDone, "aria-label": name })] : [],
+    el("span", { class: TONES[state] ?? "state" }, isRunning ? `${state}, ${done}` : state),
+    ...isRunning && hasTotal ? [el("progress", { max: total, value: rowsDone, "aria-label": name })] : [],
     ...problems.map((problem) => el("p", { class: "key bad" }, problem)));
 }

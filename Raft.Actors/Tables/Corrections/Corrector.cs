@@ -126,6 +126,10 @@ internal sealed class Corrector(
         foreach (var (row, old, _) in changed)
         {
             if (row.Value is null)
+                release.References.CheckRemove(tables, row.Access);
+            else
+                release.References.CheckSet(tables, row.Access);
+            if (row.Value is null)
                 row.Access.Remove(row.Key, cascades: false);
             else if (_request.Lines[0].IsUndo)
                 tables.Replace(row.Table, row.Name, old, StoredFormOf(row.Given, row.Table));

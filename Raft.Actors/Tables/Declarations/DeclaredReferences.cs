@@ -59,6 +59,13 @@ internal sealed class DeclaredReferences
         }
     }
 
+    /// <summary>Refuses to remove a row while its children wait for a build or a switch, as a cascade does.</summary>
+    public void CheckRemove(TableTransaction tables, TableAccess parent)
+    {
+        foreach (var reference in To(parent))
+            _ = reference.EntriesOf(tables, default);
+    }
+
     /// <summary>Removes the rows that a removed one takes with it.</summary>
     public void Cascade(TableTransaction tables, TableAccess table, Row removed)
     {

@@ -136,7 +136,7 @@ internal sealed class TableAccess(
     {
         var (tables, table) = (Current, BoundIn(Current));
         if (property.Length == 0)
-            return new(this, tables, null);
+            return new(this, tables, null, tables.Rows.Changes.Copy());
         var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
             ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property));
         ConverterIn(tables)?.Indexes.CheckSearch(tables, wanted);
@@ -145,7 +145,7 @@ internal sealed class TableAccess(
         var index = table.Indexes.Select(one => one.Index).Where(one => one.Order == wanted.Order)
             .MinBy(one => (tables.BuildOf(one) is not null, one.Name != wanted.Name))!;
         return tables.BuildOf(index) is not { } build
-            ? new(this, tables, index)
+            ? new(this, tables, index, tables.Rows.Changes.Copy())
             : throw tables.Fail(TableFailure.NotNow(build.IsStuck
                 ? $"the index {index.Name} could not be built: see raft status"
                 : $"the index {index.Name} is being built: {build.RowsDone} of {Count()} rows are done"));

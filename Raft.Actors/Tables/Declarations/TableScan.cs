@@ -16,11 +16,12 @@ internal sealed record TableScan
     private readonly TableIndex? _index;
 
     /// <param name="table">The table.</param>
-    /// <param name="tables">The transaction, whose later changes the range does not see.</param>
+    /// <param name="tables">The transaction.</param>
     /// <param name="index">The stored index, or null for the order of the keys.</param>
-    public TableScan(TableAccess table, TableTransaction tables, TableIndex? index)
+    /// <param name="asOf">The changes that the range sees.</param>
+    public TableScan(TableAccess table, TableTransaction tables, TableIndex? index, RowChanges asOf)
     {
-        (_table, _tables, _asOf, _index) = (table, tables, tables.Rows.Changes.Copy(), index);
+        (_table, _tables, _asOf, _index) = (table, tables, asOf, index);
         _id = index is null ? table.BoundIn(tables).Stored.Prefix : KeyBytes.PrefixOf(index.Id);
         (Fixed, List, Low, High) = (_id, _id, _id, KeyBytes.After(_id));
         Rest = index is null ? [table.Shape.Parts[0]] : [.. index.ValuesIn(table.Shape).OfType<Shape>()];
@@ -242,14 +243,19 @@ internal sealed record TableScan
                 Kind = FailureDetails.Invalid,
             });
         var words = all.ConvertAll(word => new CompactWriter().Raw(_id).TextKey(word).Written.ToArray());
-        return words is not [.., var last] ? this with { Low = High }
-            : !MayRepeat && !endsOpen ? this with { Words = [.. Words, .. words] }
-            : Within(endsOpen ? last[..^1] : last) with
-            {
-                Words = [.. Words, .. words[..^1]],
-                MayRepeat = MayRepeat && endsOpen,
-                HasOneValue = HasOneValue || !endsOpen,
-            };
+        if (words is not [.., var last] || Compare(Low, High) >= 0)
+            return this with { Low = High };
+        if (!endsOpen && List.Length > _id.Length)
+            return this with { Words = [.. Words, .. words] };
+
+        // An open end needs the range for itself.
+        var open = HasOneValue ? new(_table, _tables, _index, _asOf) { IsDescending = IsDescending } : this;
+        return open.Within(endsOpen ? last[..^1] : last) with
+        {
+            Words = [.. Words, .. HasOneValue ? [List] : Array.Empty<byte[]>(), .. words[..^1]],
+            MayRepeat = endsOpen,
+            HasOneValue = !endsOpen,
+        };
     }
 
     private IndexValue[] ValuesOf(Row row)

@@ -169,7 +169,11 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>The same rows for a call whose failures and reads must not count.</summary>
     public TableTransaction Aside(int maxResultBytes = int.MaxValue) =>
-        new(rows, Before with { Binding = Binding, Jobs = Jobs }) { MaxResultBytes = maxResultBytes };
+        new(rows, Before with { Binding = Binding, Jobs = Jobs })
+        {
+            MaxResultBytes = maxResultBytes,
+            HasSafeDefaults = HasSafeDefaults,
+        };
 
     /// <summary>Replaces it by a temporary one, so that clients and timers try again.</summary>
     public CommandFailedException Postpone(string reason) => Obstacle = TableFailure.NotNow(reason);

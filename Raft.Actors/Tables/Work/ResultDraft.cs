@@ -76,8 +76,11 @@ internal sealed class ResultDraft(
             Jobs = new(context, this, handlers.AwaitsHandover),
         };
         if (requests.Run(proposal) is { } name)
+        {
+            thrown = requests.Thrown;
             return Result(
                 new(EntryCause.Client, new StoredMessage(name).Write()), ResultOutcome.Committed, requests.Reply);
+        }
 
         var before = tables.Before.Work with { Touched = [] };
         var draft = new EntryDraft<EntryStep>(handlers, this, new(before), context, this);

@@ -25,6 +25,9 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     /// <summary>What the jobs of the application need. A trial has no such jobs.</summary>
     public JobInputs Inputs { get; init; }
 
+    /// <summary>The exception at which a job of the application has stopped, or null.</summary>
+    public Exception? Thrown { get; private set; }
+
     /// <summary>Returns what the log calls the entry. An undo finds the steps of a job by its command's name.</summary>
     public string Run(bool mayGrow)
     {
@@ -80,6 +83,7 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
     private TableJob Halted(TableJob job, JobOrder order, Exception broken)
     {
+        Thrown = broken;
         var halt = broken switch
         {
             CommandFailedException { TooOld: not null } =>

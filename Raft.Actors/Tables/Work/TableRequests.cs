@@ -5,6 +5,8 @@ namespace Raft.Actors.Machines;
 /// <summary>Carries out the library's own commands on the leader: those of nodes, and those of operators.</summary>
 internal sealed class TableRequests(TableRelease release, TableTransaction tables, long clockMs)
 {
+    private TableChore? _chore;
+
     /// <summary>Null in a trial, which has no log.</summary>
     public ILeaderInputs? Leader { get; init; }
 
@@ -13,6 +15,9 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
 
     /// <summary>What the caller of the request gets.</summary>
     public ReadOnlyMemory<byte> Reply { get; private set; }
+
+    /// <inheritdoc cref="TableChore.Thrown"/>
+    public Exception? Thrown => _chore?.Thrown;
 
     private TableCatalog Catalog => tables.Catalog;
 
@@ -38,8 +43,8 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             case null:
                 return ActivationRequest.Read(proposal) is { } order ? Activate(order) : null;
             case ((TableRequestKind.Chore or TableRequestKind.CleanUp) and var kind, _):
-                return new TableChore(release, tables, clockMs) { Inputs = Jobs }
-                    .Run(mayGrow: kind == TableRequestKind.Chore);
+                _chore = new(release, tables, clockMs) { Inputs = Jobs };
+                return _chore.Run(mayGrow: kind == TableRequestKind.Chore);
             case (TableRequestKind.CancelJob, var id):
                 Reply = JobMessages.Write(new JobRecords(tables).Cancel(JobMessages.IdIn(id)));
                 return "a job is cancelled";

@@ -95,7 +95,8 @@ public sealed class SqlReferenceSpecs : TableBench, IDisposable
         var (user, id, pin) = (_random.Next(4), _random.Next(14), Pick<int?>(null, _random.Next(14)));
         var email = Pick("ana", "ANA", "Bo", "bo", "cy", "Di", "ed");
         var (tags, city) = (Some(Tags, 4, ",").Split(',', StringSplitOptions.RemoveEmptyEntries), Pick(null, "x", "y"));
-        var post = new Post(user, [.. tags], Some(Words, 5, Pick(" ", ", ", "-")), city is null ? null : new(city), id % 3);
+        var title = Some(Words, 5, Pick(" ", ", ", "-"));
+        var post = new Post(user, [.. tags], title, city is null ? null : new(city), id % 3);
         return _random.Next(24) switch
         {
             < 5 => (() => _users.Set(user, new(email)),

@@ -73,7 +73,8 @@ internal sealed class JobRun
             case < 44: Cancel(); break;
             case < 78: Chore(); break;
             case < 82:
-                Start(node, Model.Catalog.Version > 1 ? ForumRelease.Migrating : (ForumRelease)(_random.Next(1, 9) / 3));
+                var release = (ForumRelease)(_random.Next(1, 9) / 3);
+                Start(node, Model.Catalog.Version > 1 ? ForumRelease.Migrating : release);
                 Note("a crash");
                 break;
             case < 86:
@@ -219,7 +220,8 @@ internal sealed class JobRun
         {
             List<int> found = [];
             Do(() => found = [.. Leader.Posts!.Seek(post => post.Tags).At(tag).Select(one => one.Key)]);
-            if (!found.SequenceEqual(Model.Posts.Where(one => one.Value.Tags.Contains(tag)).Select(one => one.Key).Order()))
+            var expected = Model.Posts.Where(one => one.Value.Tags.Contains(tag)).Select(one => one.Key);
+            if (!found.SequenceEqual(expected.Order()))
                 throw new CheckFailed($"the index has other posts for {tag}");
         }
 

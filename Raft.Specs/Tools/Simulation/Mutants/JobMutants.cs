@@ -20,7 +20,7 @@ internal static class JobMutants
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
             "link.Parent) is not null))", "link.Parent) is { RowsDone: < 0 }))") { Spec = Simulated },
         new("jobs: a release without a reference removes a parent", nameof(ReferenceChecks),
-            "if (!exists && link.IsRemoval)", "if (exists && !link.IsRemoval && _links.Count < 0)") { Spec = Simulated },
+            "if (!exists && link.IsRemoval)", "if (!exists && _links.Count < 0)") { Spec = Simulated },
         new("jobs: a row comes once for each of its items", nameof(TableScan),
             "Entries().Where(IsFirstOfItsRow)", "Entries().Where(one => IsFirstOfItsRow(one) | true)") { Spec = InSql },
         new("jobs: a migration leaves an orphan", nameof(CopiedReferences),
