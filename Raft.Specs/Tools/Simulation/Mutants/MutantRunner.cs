@@ -38,6 +38,7 @@ internal sealed class MutantRunner
             trees.Where(tree => tree.FilePath.StartsWith("Raft.Actors/", StringComparison.Ordinal)));
         var references = Compiler.Known
             .Where(file => !Path.GetFileName(file).StartsWith("Raft.", StringComparison.Ordinal))
+            .Where(file => Path.GetFileName(file) != "System.Linq.Async.dll")       // .NET has its methods too
             .Select(file => MetadataReference.CreateFromFile(file));
         _healthy = CSharpCompilation.Create(
             "Mutant", [.. trees, Parse(Compiler.Usings, ""), Parse("global using Xunit;", "")], references, Options);
