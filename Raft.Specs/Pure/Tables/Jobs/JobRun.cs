@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Protocol;
 using Raft.Specs.Pure.Tables.Fixtures;
 using Raft.Testing.Simulation;
 

@@ -1,5 +1,4 @@
 using Raft.Actors.Machines;
-using Raft.Actors.Storage.State;
 using static Raft.Specs.Pure.Tables.Rows.WrongRow;
 
 namespace Raft.Specs.Pure.Tables.Rows;
