@@ -84,7 +84,7 @@ internal sealed record MachineAbilities
     /// <summary>That unused space, which new data takes first. Any thread may ask.</summary>
     public Func<long> UnusedBytes { get; init; } = () => 0;
 
-    /// <summary>The last position after which that space is to be returned, or 0.</summary>
+    /// <summary>The last position after which a snapshot would free much space, or 0.</summary>
     public Func<long> ErasedAt { get; init; } = () => 0;
 
     /// <summary>Empties SQLite's log, which keeps all commits during a view. It is called like a commit.</summary>

@@ -124,7 +124,7 @@ internal sealed class RowConverter
     }
 
     private bool IsRepeatable(object old, object row) =>
-        StoredJson.AreEqual(_table.JsonOf(row), _table.JsonOf(Convert(old)), isExact: true);
+        StoredJson.AreEqual(_table.JsonOf(row), _table.JsonOf(Call(_convert, old, "its migration")), isExact: true);
 
     private object Parse(JsonElement json) =>
         Format.Read("", StoredJson.BytesOf(json).ToArray(), Former.RowType) is var read && read.Value is not null

@@ -2,7 +2,7 @@ using Raft.Actors.Driver;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>Notices the end of a large erasure, after which a node returns its space to the file system.</summary>
+/// <summary>Notices the end of a large erasure, after which a node takes a snapshot to free its space.</summary>
 internal sealed class ErasedSpace
 {
     private long _bytes;

@@ -24,10 +24,10 @@ internal sealed class UnusedSpace(
     private readonly ShrinkPace _shrink = new();
     private List<ICaller> _callers = [];
     private long? _after;                       // the entry that the snapshot must have
-    private long _erasedAt;
+    private (long Position, long Index) _erased;
 
-    /// <summary>Whether space is to be returned, and a snapshot must come first.</summary>
-    public bool NeedsSnapshot => _after > kept.Index && (_callers.Count > 0
+    /// <summary>Whether space is to be returned or freed, and a snapshot must come first.</summary>
+    public bool NeedsSnapshot => Math.Max(_after ?? 0, _erased.Index) > kept.Index && (_callers.Count > 0
         || (pace.Allows(node.Applier.AppliedIndex, kept.Latest) && !node.Comparison.IsPastSuspect));
 
     /// <summary>Whether space is to be returned, and the latest snapshot has all that must stay.</summary>
@@ -36,9 +36,12 @@ internal sealed class UnusedSpace(
     /// <summary>Looks at the size of the state, at the start and after each entry.</summary>
     public void Measure()
     {
-        var erasedAt = node.Abilities.ErasedAt();
-        if (_shrink.HasShrunk(node.Applier.StateBytes) || erasedAt != _erasedAt)
-            (_after, _erasedAt) = (node.Applier.AppliedIndex, erasedAt);
+        if (_shrink.HasShrunk(node.Applier.StateBytes))
+            _after = node.Applier.AppliedIndex;
+
+        // That snapshot frees the pages. Returning them would move as many others, and hold up the next snapshots.
+        if (node.Abilities.ErasedAt() is var position && position != _erased.Position)
+            _erased = (position, node.Applier.AppliedIndex);
     }
 
     /// <summary>Adds a caller that waits until the files have only the state that is applied now.</summary>

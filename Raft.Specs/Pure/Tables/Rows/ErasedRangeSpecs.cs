@@ -126,7 +126,7 @@ public sealed class ErasedRangeSpecs : TableBench, IDisposable
     [Theory]
     [InlineData(1 << 20, 0)]
     [InlineData(9 << 20, 2)]
-    public void The_space_of_a_large_erasure_is_returned_after_its_last_step(long bytes, long endedAt)
+    public void The_space_of_a_large_erasure_is_freed_after_its_last_step(long bytes, long endedAt)
     {
         var (space, state) = (new ErasedSpace(), TableState.Empty(Engine.Schema));
         var step = new TableResult(default, 0, default, default, [])
