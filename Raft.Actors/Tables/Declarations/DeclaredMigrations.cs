@@ -127,7 +127,8 @@ internal sealed class DeclaredMigrations
     {
         var (next, targets) = (catalog.Next(catalog.Root, catalog.Indexes), TargetsOf(catalog, version).ToList());
         var place = new CopyPlace(
-            Build, next.Revision, next.LastId + 1, targets.Count, targets.Sum(table => table.Indexes.Count) - kept.Length)
+            Build, next.Revision, next.LastId + 1, targets.Count,
+            targets.Sum(table => table.Indexes.Count) - kept.Length)
         {
             Kept = [.. kept.Select(index => (index.Name, index.Id))],
         };

@@ -201,6 +201,9 @@ internal sealed class SharedIndexes
     /// <summary>Whether an index has the same bytes for the values of a property in both forms.</summary>
     private bool SortAlike(TableIndex index, int column, object? old, object? next)
     {
+        // Most functions pass the value on, and the bytes of these types do not depend on their property.
+        if (old is string or int or long or Guid or DateOnly && old.Equals(next))
+            return true;
         var (before, after) = (ShapeIn(_former), ShapeIn(_table));
         return column == 0 && index.Is(IndexKind.Items)
             ? ItemsOf(_former, old, before).SetEquals(ItemsOf(_table, next, after))
