@@ -5,7 +5,7 @@ using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.Processes.Packages;
 
-/// <summary>The sample with a <c>RaftMachine</c>, copied out of the clone and built with the packed packages.</summary>
+/// <summary>The samples InMemory and Conduit, copied out of the clone and built with the packed packages.</summary>
 [Collection("processes")]
 public sealed class SampleSpecs : IDisposable
 {
@@ -80,7 +80,17 @@ public sealed class SampleSpecs : IDisposable
         }
     }
 
-    private async Task Build()
+    [Fact]
+    [Trait(SpecRun.Trait, SpecRun.Nightly)]
+    public async Task Conduit_passes_its_specs()
+    {
+        var options = await CopySamples();
+
+        Assert.Contains("Passed!", await _folder.Dotnet(["test", "Conduit.Specs", .. options]));
+    }
+
+    /// <summary>Returns the options with which <c>dotnet</c> builds the copies.</summary>
+    private async Task<string[]> CopySamples()
     {
         await _folder.Pack("Raft.Actors");
         await _folder.Pack("Raft.Actors/AspNetCore");
@@ -93,7 +103,12 @@ public sealed class SampleSpecs : IDisposable
             await _folder.Write(file.Path[samples.Length..], string.Join('\n', file.Lines));
         }
 
-        string[] options = ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
+        return ["-v", "q", $"-p:RestorePackagesPath={Path.Combine(_folder.Path, "packages")}"];
+    }
+
+    private async Task Build()
+    {
+        var options = await CopySamples();
         Assert.Contains("Passed!", await _folder.Dotnet(["test", "InMemory.Specs", .. options]));
         await _folder.Dotnet(["build", "InMemory", "--no-restore", "-o", "second", .. options]);
         var first = await File.ReadAllTextAsync(Path.Combine(_folder.Path, "InMemory.Specs", "Version1.cs"));
