@@ -38,6 +38,21 @@ internal readonly record struct IndexValues(ReadOnlyMemory<byte> Key, JsonElemen
             ? to.TextKey(IndexedText.Fold(KeyBytes.Read<string>(value)))
             : to.Key(value, shape);
 
+    /// <summary>Whether another state of the row has the same JSON in all columns. That is quick to see.</summary>
+    public bool IsUnchanged(IndexValues next, TableIndex index)
+    {
+        var isSame = Json.ValueKind != JsonValueKind.Undefined && next.Json.ValueKind != JsonValueKind.Undefined;
+        for (var at = 0; isSame && !index.Is(IndexKind.OfKey) && at < index.Columns.Length; at++)
+        {
+            var (one, other) = (ValueOf(index, at), next.ValueOf(index, at));
+            isSame = IsNull(one) || IsNull(other)
+                ? IsNull(one) && IsNull(other)
+                : StoredJson.BytesOf(one).SequenceEqual(StoredJson.BytesOf(other));
+        }
+
+        return isSame;
+    }
+
     /// <summary>Its places in an index, sorted and without repetitions.</summary>
     /// <param name="index">The index.</param>
     /// <param name="columns">The shapes of its values.</param>

@@ -81,6 +81,8 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         var (before, after) = (IndexValues.Of(table, old), IndexValues.Of(table, next));
         foreach (var (index, columns) in table.Indexes)
         {
+            if (before.IsUnchanged(after, index))
+                continue;
             var build = tables.BuildOf(index);
             var (had, has) = (before.In(index, columns), after.In(index, columns));
             foreach (var gone in build is { IsAbandoned: true } ? [] : IndexValues.Except(had, has))

@@ -126,6 +126,21 @@ public sealed class ReferenceSpecs : TableBench
     }
 
     [Fact]
+    public void A_switch_in_the_middle_of_the_check_of_a_new_reference_leaves_no_work_in_the_old_table()
+    {
+        Load(DeployWith<Loose>(), 9, _ => new(1));
+        Load(_parents, 1, _ => "");
+        DeployWith<Child>();
+        for (var left = 4; left > 0; left--)
+            Request(TableRequestKind.Chore);
+        DeployWith<Child>((release, table) => release.Migrates(table, (Child old) => old, row => row));
+
+        Activate();
+
+        Assert.Empty(Engine.Summarize().SelectMany(table => table.Work));
+    }
+
+    [Fact]
     public void A_cascade_reaches_the_copy_of_a_migration()
     {
         var children = DeployWith<Dependent>();
