@@ -10,6 +10,8 @@ internal sealed class TableRange<TBound, TItem>(TableScan scan, Func<TableScan, 
 {
     public TableScan Scan => scan;
 
+    private protected override int? KnownCount => checked((int?)scan.StoredCount());
+
     public override RaftRange<TBound, TItem> Descending() => With<TBound>(scan with { IsDescending = true });
 
     public override RaftPage<TItem> Page(int size, string? token = null)
@@ -26,7 +28,7 @@ internal sealed class TableRange<TBound, TItem>(TableScan scan, Func<TableScan, 
         return new(new(items), null);
     }
 
-    public override int Count() => checked((int)scan.Pass(long.MaxValue).Count);
+    public override int Count() => KnownCount ?? checked((int)scan.Pass(long.MaxValue).Count);
 
     public override IEnumerator<TItem> GetEnumerator() =>
         scan.Positions().Select(position => itemAt(scan, position)).GetEnumerator();

@@ -142,6 +142,15 @@ internal sealed record TableScan
         return (count, most > 0 ? this with { Low = High } : this);
     }
 
+    /// <summary>The stored number of rows if it is a whole table; otherwise null.</summary>
+    public long? StoredCount()
+    {
+        CheckHandler();
+        return _index is null && Gaps.IsEmpty && Compare(Low, _id) == 0 && Compare(High, KeyBytes.After(_id)) == 0
+            ? _tables.SizeOf(_table.BoundIn(_tables).Stored, _asOf).Rows
+            : null;
+    }
+
     /// <summary>Each first value of the index, with the number of its entries.</summary>
     public IEnumerable<(object Value, long Count)> Counts()
     {

@@ -31,12 +31,12 @@ internal sealed class JobRecords(TableTransaction tables)
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
         if (tables.Jobs.Count(one => one.Order is not null) >= TableLimits.RunningJobs)
-            throw tables.Fail(
-                TableFailure.NotNow($"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables"));
+            throw tables.Fail(TooMany());
         var last = tables.Rows.Between(TableHead.Meta, Prefix, KeyBytes.After(Prefix), true, tables.Rows.Changes)
             .Select(Record.Of).FirstOrDefault();
         var (index, count) = (shard?.Index ?? 0, shard?.Count ?? 1);
-        var id = (Math.Max(position, (last.Id / count) + 1) * count) + index;
+        var least = Math.Max(position, last.Id + 1);
+        var id = least + ((index + count - (least % count)) % count);
         job = job with { Order = new(id, name, tables.CommandName) };
         Put(new(id, last.Ordinal + 1, RaftJobState.Running, 0, command));
         tables.SetJobs([.. tables.Jobs, job]);
@@ -75,6 +75,17 @@ internal sealed class JobRecords(TableTransaction tables)
     public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Value.Command;
 
     private static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
+
+    /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
+    private CommandFailedException TooMany()
+    {
+        var reason = $"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables";
+        var heads = tables.Jobs.Where(job => job.Order?.Halt is JobHalt.None or JobHalt.Waits)
+            .DistinctBy(job => job.Lane);
+        return tables.Stepping is not { } own || heads.Any(job => job.Lane != own.Lane && !job.IsStuck)
+            ? TableFailure.NotNow(reason)
+            : CommandFailedException.TooLarge(reason);
+    }
 
     private TableJob? Running(long id) => tables.Jobs.FirstOrDefault(job => job.Order?.Id == id);
 

@@ -35,7 +35,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
         if (tables.Catalog.MigrationOf(job.Subject, list: "") != job.Version)
             throw new CommandFailedException(
                 $"a migration has given {job.Subject} other keys since it began. Cancel it, and start another");
-        tables.CommandName = job.Order!.Command;
+        (tables.CommandName, tables.Stepping) = (job.Order!.Command, job);
         if (job.Kind == JobKind.Remove)
             return new(job, new RemovalWalk(release, tables).Below(table, job.End), Remove);
 

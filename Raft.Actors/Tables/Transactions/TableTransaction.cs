@@ -45,6 +45,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The name under which the log has the changes of the present handler or job.</summary>
     public string CommandName { get; set; } = "";
 
+    /// <summary>The job of the application that takes a step, or null.</summary>
+    public TableJob? Stepping { get; set; }
+
     /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
     public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
 
@@ -243,8 +246,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
                 + "(raft.max-command-size). Split the work into several commands"));
     }
 
-    public (long Rows, long Bytes) SizeOf(StoredTable table) =>
-        SizeIn(rows.Find(MetaRows.Key(MetaKind.Size, table.Id)));
+    public (long Rows, long Bytes) SizeOf(StoredTable table, RowChanges? asOf = null) =>
+        SizeIn(rows.Find(MetaRows.Key(MetaKind.Size, table.Id), asOf));
 
     /// <summary>The job of an index that is not ready, or null.</summary>
     public TableJob? BuildOf(TableIndex index) =>

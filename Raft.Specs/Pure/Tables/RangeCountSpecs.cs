@@ -76,7 +76,22 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
         Assert.Equal(TableLimits.ReadRows, Counts(TableLimits.ReadRows));
         Assert.Contains("counts or skips more than", Fails(() => Counts(2 * TableLimits.ReadRows)));
 
-        int Counts(int times) => Read(() => Enumerable.Range(0, times).Sum(_ => items.Seek().Count()));
+        int Counts(int times) => Read(() => Enumerable.Range(0, times).Sum(_ => items.Seek().From(0).Count()));
+    }
+
+    [Fact]
+    public void The_count_of_a_whole_table_passes_no_row_and_is_that_of_its_Seek()
+    {
+        var items = Deploy<Item>();
+        Load(items, 3, _ => new(1, 1));
+
+        Do(() =>
+        {
+            var all = items.Seek();
+            items.Remove(1);
+            Assert.Equal((3, 3, 2), (all.Count(), all.PageAt(2, 1).Total, items.Seek().Count()));
+            Assert.Equal(60_000, Enumerable.Range(0, 20_000).Sum(_ => all.Count()));
+        });
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class TableFileSpecs : TableBench, IDisposable
         Append(() => _ = _items.Remove(200) && _items.Remove(1));
 
         (succeeds ? snapshot.Commit : (Action)snapshot.Discard)();
-        Append(() => Assert.Equal(99, _items.Seek().Count()));
+        Append(() => Assert.Equal(99, _items.Seek().From(0).Count()));
         ApplyNext();
         ApplyNext();
         Snapshot().Commit();
@@ -90,7 +90,7 @@ public sealed class TableFileSpecs : TableBench, IDisposable
         [
             () => Do(() => _ = _items[200]),
             () => Do(() => Record.Exception(() => _items.ContainsKey(200))),
-            () => Do(() => Record.Exception(() => _items.Seek().Count())),
+            () => Do(() => Record.Exception(() => _items.Seek().From(0).Count())),
             () => Read(() => Record.Exception(() => _items.ContainsKey(200))),
         ];
 

@@ -63,6 +63,7 @@ internal sealed class OfflineTrial(TableEngine engine, int maxResultBytes, Actio
             MaxResultBytes = maxResultBytes,
             RowsOfAChore = RowsOfAStep,
             HasSafeDefaults = true,
+            IsOnHold = true,                    // as a restore leaves the backup's jobs
         };
 
         // The failure of a copy in the backup may be that of the same build, and of rows that were corrected since.

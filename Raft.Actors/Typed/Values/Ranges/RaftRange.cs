@@ -24,6 +24,9 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
     {
     }
 
+    /// <summary>The number of items if that is stored; otherwise null.</summary>
+    private protected virtual int? KnownCount => null;
+
     /// <summary>Keeps the items at or above a bound.</summary>
     public RaftRange<TKey, TItem> From(TKey bound) => Limit(BoundKind.From, bound, order => order < 0 ? -1 : 0);
 
@@ -65,7 +68,7 @@ public abstract class RaftRange<TKey, TItem> : IEnumerable<TItem>
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         CheckPageSize(size);
         var (skipped, rest) = Pass(offset);
-        return new(new(rest.Take(size)), checked(skipped + rest.Count()));
+        return new(new(rest.Take(size)), KnownCount ?? checked(skipped + rest.Count()));
     }
 
     /// <summary>Returns the number of items. That of a table reads none of their rows.</summary>

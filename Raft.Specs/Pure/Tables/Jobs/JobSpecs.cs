@@ -175,6 +175,17 @@ public sealed class JobSpecs : JobBench
         Assert.Contains("0.9.0 on all members", Waits(() => Send(new Raise(0))));
     }
 
+    [Fact]
+    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_lets_those_go_first()
+    {
+        DeployRaise((_, _, _) => Machine.Starts(new Raise(Below: 0)));
+        Load(_items, TableLimits.RunningJobs + 5, _ => new(0));
+        var job = Send(new Raise(Below: 1));
+
+        Assert.Equal(RaftJobState.Failed, Finish(job).State);
+        Assert.Equal((RaftJobState.Done, TableLimits.RunningJobs + 5), Finish(job));
+    }
+
     private void DeployRaise(Action<Raise, int, Item>? step = null, Action<OpenTables>? more = null) =>
         Deploy<Item>((release, items) =>
         {
