@@ -33,7 +33,7 @@ internal sealed class BulkTables(string name, ProductBuild build, long rows, Pla
 
     public async Task Settle()
     {
-        await Task.WhenAll(All.Select(node => _nodes.Post(node, $"{Routes}/snapshot")));
+        await Task.WhenAll(All.Select(node => _nodes.Post(node, $"{Routes}/snapshot?timeout=60s")));
         await Quiet();
     }
 
