@@ -13,11 +13,10 @@ internal static class KeptIndexes
         Row.Order.Compare(one, other) == 0 && one!.Value.Span.SequenceEqual(other!.Value.Span));
 
     /// <summary>The stored indexes that a new copy of some migrations can try to keep.</summary>
+    /// <remarks>The function of a later version may search a new table, and must find only copied rows there.</remarks>
     public static IEnumerable<TableIndex> Candidates(TableTransaction tables, List<Migration> migrations) =>
         from migration in migrations
         where migration.Converter is not null
-
-        // The function of a later version may search the new table, and must find only rows that are copied.
         where !migrations.Exists(other => other.Converter is null && other.Version > migration.Version)
         from own in migration.Targets[0].Indexes.Select(one => one.Index).Except(migration.Converter!.Indexes.Waiting)
         from stored in tables.Catalog.Indexes

@@ -43,6 +43,25 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
+    public void A_snapshot_frees_the_space_of_a_large_erasure_without_waiting_for_further_writes()
+    {
+        var users = new UserTables(_ward, nodes: 1, first: () => Release(email => new Listed(email), (release, table) =>
+            release.Does((Fill batch) => Enumerable.Range(batch.First, 200).ToList()
+                .ForEach(key => table.Set(key, new($"{key}".PadRight(1000)))))));
+        var client = _ward.Leader.Group().Client;
+        for (var first = 0; first < 17_000; first += 200)
+            users.Call(shop => shop.Send(new Fill(first)));
+        Cluster.Wait(client.TakeSnapshot(Ward.Limit));
+
+        Cluster.Wait(client.Execute(TableMessages.Request(TableRequestKind.RebuildIndex, "users:Email"u8), Ward.Limit));
+        _ward.Pass(5);
+
+        var status = Cluster.Wait(client.Status(Ward.Limit));
+        Assert.Equal(status.AppliedIndex, status.SnapshotIndex);
+    }
+
+    [Fact]
     public void The_warning_and_early_snapshots_go_by_all_shards_on_the_disk()
     {
         var users = new UserTables(_ward, nodes: 1);
@@ -255,4 +274,9 @@ public sealed class TableDiskSpecs : IDisposable
 
         Assert.Contains(Raft.Actors.Driver.WholeImages.NotWritten, refused.Message);
     }
+
+    [RaftType("fill")]
+    private sealed record Fill(int First) : IRaftCommand;
+
+    private sealed record Listed([RaftIndex] string Email);
 }
