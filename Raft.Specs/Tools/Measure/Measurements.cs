@@ -98,6 +98,12 @@ internal static class Measurements
             var alone = verb.Flag("--alone", "Without the other sides, for a profile");
             return line => BulkJobs.Run(parts(line), rows(line), rounds(line), alone(line));
         }),
+        With("conduit", "Run the lists and the jobs of the sample Conduit, beside PostgreSQL.", verb =>
+        {
+            var articles = verb.Number("--articles", "N", "The size of the blog", 2000, 2_000_000, usual: 200_000);
+            var rounds = verb.Number("--rounds", "N", "How often each task runs", 1, 100, usual: 1);
+            return line => ConduitRounds.Run(articles(line), rounds(line));
+        }),
         With("large-tables", "Restart, back up, export and replicate tables that exceed the memory.", verb =>
         {
             var size = verb.Number("--size", "MIB", "The largest size of the state", 100, 60_000, usual: 10_240);
