@@ -55,6 +55,7 @@ public sealed class BlogSpecs : IDisposable
         Assert.Equal(FailureCodes.Forbidden, CodeOf(new DeleteArticle(_ben, slug)));
         Assert.Equal(FailureCodes.NotFound, CodeOf(new AddComment(_ben, "unknown", "Nice")));
         Assert.Equal(FailureCodes.Unprocessable, CodeOf(new AddComment(_ben, slug, "")));
+        Assert.Equal(FailureCodes.Unprocessable, CodeOf(new RenameTag("tea", "")));
         Assert.Equal(FailureCodes.Reference, CodeOf(new SetFavorite(Guid.NewGuid(), slug, IsOn: true)));
     }
 

@@ -28,7 +28,7 @@ public sealed class Blog : RaftTableMachine
         // These can reach any number of rows, so they run as jobs.
         Command((DeleteUser delete) => StartRemoval(_users, UserNamed(delete.Name)));
         Command((DeleteArticle delete) => StartRemoval(_articles, OwnArticle(delete.Me, delete.Slug)));
-        Job((RenameTag job) => _articles.Seek(one => one.Tags).At(job.From),
+        Job((RenameTag job) => _articles.Seek(one => one.Tags).At(Checked(job).From),
             (job, id, article) => _articles.Set(id, article with { Tags = article.Tags.Remove(job.From).Add(job.To) }));
     }
 
@@ -141,7 +141,7 @@ public sealed class Blog : RaftTableMachine
         var liked = list.Fan is null ? null : _favorites.Seek().Under(IdOf(list.Fan)).Select(one => one.Key.Article);
         var fed = list.IsFeed ? _follows.Seek().Under(list.Me).SelectMany(one => WrittenBy(one.Key.Author)) : null;
         var filters = new[] { tagged, written, liked, fed }.OfType<IEnumerable<long>>().ToList();
-        return filters is [] ? _articles.Seek(one => one.CreatedAt).Keys.Descending().PageAt(offset, size)
+        return filters is [] ? _articles.Seek().Keys.Descending().PageAt(offset, size)
             : filters is [RaftRange<string, long> range] ? range.Descending().PageAt(offset, size)
             : new RaftSet<long>(filters.Aggregate(Enumerable.Intersect)).Seek().Descending().PageAt(offset, size);
     }

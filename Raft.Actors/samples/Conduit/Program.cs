@@ -44,9 +44,6 @@ app.MapGroup("/api").MapArticles(blog);
 var operators = app.MapGroup("/admin").RequireAuthorization("operators");
 operators.MapDelete("/users/{name}", (string name, CancellationToken cancel) =>
     blog.RunJob(new DeleteUser(name), cancel));
-operators.MapPost("/rename-tag", async (RenameTag rename, CancellationToken cancel) =>
-    rename.To.Length is > 0 and <= Rules.MaxTagLength
-        ? await blog.RunJob(rename, cancel)
-        : Results.Problem($"a tag must have 1 to {Rules.MaxTagLength} characters", statusCode: 422));
+operators.MapPost("/rename-tag", (RenameTag rename, CancellationToken cancel) => blog.RunJob(rename, cancel));
 app.MapRaft("/raft").RequireAuthorization("operators").AllowCorrections("operators");
 app.RunOrExplain();

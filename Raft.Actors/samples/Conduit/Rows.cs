@@ -17,7 +17,7 @@ public sealed record Article(
     string Description,
     string Body,
     [RaftIndex] RaftSet<string> Tags,
-    [RaftIndex] DateTimeOffset CreatedAt,
+    DateTimeOffset CreatedAt,
     DateTimeOffset UpdatedAt);
 
 public sealed record Comment(

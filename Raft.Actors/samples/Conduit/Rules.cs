@@ -6,9 +6,7 @@ namespace Conduit;
 /// <summary>What a caller may store. These limits keep each row and each index entry within those of a table.</summary>
 internal static class Rules
 {
-    public const int MaxTagLength = 64;
-
-    private const int MaxTags = 10;
+    private const int MaxTags = 10, MaxTagLength = 64;
 
     public static User Checked(User user)
     {
@@ -33,6 +31,12 @@ internal static class Rules
     {
         CheckLength("body", comment.Body, 1, 2000);
         return comment;
+    }
+
+    public static RenameTag Checked(RenameTag rename)
+    {
+        CheckLength("a tag", rename.To, 1, MaxTagLength);
+        return rename;
     }
 
     public static string SlugOf(string title, long id) =>
