@@ -9,11 +9,22 @@ internal sealed record DeclaredReference(TableAccess Child, TableIndex Index, Ta
     /// <param name="tables">The transaction.</param>
     /// <param name="key">The <see cref="KeyBytes"/> of the parent's key.</param>
     /// <exception cref="CommandFailedException">They cannot be known before a build or a switch.</exception>
-    public IEnumerable<Row> EntriesOf(TableTransaction tables, ReadOnlyMemory<byte> key)
+    public IEnumerable<Row> EntriesOf(TableTransaction tables, ReadOnlyMemory<byte> key) =>
+        ReferenceChecks.ChildEntries(tables, StoredIn(tables).Index, key);
+
+    /// <summary>The first row that a stored child refers to, or null.</summary>
+    public Row? ParentOf(TableTransaction tables, Row child)
+    {
+        var (index, columns) = StoredIn(tables);
+        return IndexValues.Of(Child.BoundIn(tables), TableRow.Of(child)).In(index, columns) is [var value, ..]
+            ? tables.Charge(tables.Rows.Find(Parent.BoundIn(tables).KeyOf(value.Key.Span)))
+            : null;
+    }
+
+    private (TableIndex Index, Shape[] Columns) StoredIn(TableTransaction tables)
     {
         Child.ConverterIn(tables)?.Indexes.CheckRules(tables, Index);
-        var stored = Child.BoundIn(tables).Indexes.First(one => one.Index.IsSameReference(Index)).Index;
-        return ReferenceChecks.ChildEntries(tables, stored, key);
+        return Child.BoundIn(tables).Indexes.First(one => one.Index.IsSameReference(Index));
     }
 }
 
@@ -48,6 +59,9 @@ internal sealed class DeclaredReferences
 
     /// <summary>The references to the rows of a table.</summary>
     public IEnumerable<DeclaredReference> To(TableAccess parent) => _all.Where(one => one.Parent == parent);
+
+    /// <summary>Those of its own rows.</summary>
+    public IEnumerable<DeclaredReference> From(TableAccess child) => _all.Where(one => one.Child == child);
 
     /// <summary>Refuses to set a row while the table of its parents waits for a switch.</summary>
     public void CheckSet(TableTransaction tables, TableAccess child)

@@ -251,6 +251,9 @@ internal sealed record TableScan
             {
                 Kind = FailureDetails.Invalid,
             });
+
+        // After a space, a further character would begin a new word.
+        endsOpen &= IndexedText.WordsOf($"{text}0").Count == all.Count;
         var words = all.ConvertAll(word => new CompactWriter().Raw(_id).TextKey(word).Written.ToArray());
         if (words is not [.., var last] || Compare(Low, High) >= 0)
             return this with { Low = High };

@@ -19,9 +19,17 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     {
         var tables = table.ToChange();
         var used = Math.Max(first - 1, LastUsed(tables));
-        if (KeyAbove(tables, used) is { } highest)
-            used = highest;
         var (index, count) = place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
+        if (KeyAbove(tables, used) is { } highest)
+        {
+            // Other shards may have such rows too, with the ids that this one would hand out.
+            if (count > 1 && tables.Copying is null && (LastUsed(tables) == 0 || (highest - 1) % count != index))
+                throw tables.Fail(new(
+                    $"{table.Name} has the key {highest}, which is not from its sequence. In a set of shards, declare "
+                    + "the sequence with a first id above the keys of all shards"));
+            used = highest;
+        }
+
         if (used > long.MaxValue - count)
             throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
         var next = used + 1 + ((index + count - (used % count)) % count);

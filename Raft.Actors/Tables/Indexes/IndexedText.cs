@@ -21,6 +21,10 @@ internal static class IndexedText
         0xF900, 0xFB00, 0xFF66, 0xFFA0, 0x20000, 0x40000,
     ];
 
+    /// <summary>The same for the soft hyphen, the joiners and the variation selectors.</summary>
+    private static ReadOnlySpan<int> InvisibleBorders =>
+        [0xAD, 0xAE, 0x200C, 0x200E, 0x2060, 0x2061, 0xFE00, 0xFE10, 0xE0100, 0xE01F0];
+
     /// <summary>Unicode's full case folding, in which "Straße" equals "STRASSE".</summary>
     public static string Fold(string text)
     {
@@ -41,7 +45,7 @@ internal static class IndexedText
     /// </summary>
     public static List<string> WordsOf(string text)
     {
-        text = Fold(text);
+        text = Searchable(text);
         var (words, start, neighbour) = (new List<string>(), 0, -1);
         for (var at = 0; at < text.Length;)
         {
@@ -70,6 +74,25 @@ internal static class IndexedText
             if (to > from)
                 words.Add(text.Substring(from, Math.Min(to - from, MaxWordLength)));
         }
+    }
+
+    /// <summary>
+    /// Folds a text, and leaves out what nobody types into a search: invisible characters within a word, and the dot
+    /// that "İ" keeps. The mark of a keycap ends its digit.
+    /// </summary>
+    private static string Searchable(string text)
+    {
+        text = Fold(text);
+        var kept = new StringBuilder(text.Length);
+        for (var at = 0; at < text.Length;)
+        {
+            var (point, length) = PointAt(text, at);
+            if (!IsWithin(InvisibleBorders, point))
+                kept.Append(text, at, length);
+            at += length;
+        }
+
+        return kept.Replace("i\u0307", "i").Replace('\u20E3', ' ').ToString();
     }
 
     /// <summary>Half of a surrogate pair stays as it is, and is no part of a word.</summary>

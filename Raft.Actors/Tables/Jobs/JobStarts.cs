@@ -28,7 +28,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
         if (Tables.RemovalOf(table.Name, bytes) is { } running)
             return running.Shown;
         if (row is not null)
-            RemovalWalk.CheckRemovable(release, Tables, table, row);
+            new RemovalWalk(release, Tables, new(table, row)).CheckStart();
         var job = Start(JobOf(JobKind.Remove, table) with { End = bytes }, JobOrder.Removal, default);
         return row is null ? new JobRecords(Tables).End(job, RaftJobState.Done) : job.Shown;
     }

@@ -1,5 +1,3 @@
-using Raft.Actors.Storage.State;
-
 namespace Raft.Actors.Machines;
 
 /// <summary>What a step of an application's job needs of its entry.</summary>
@@ -37,7 +35,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
                 $"a migration has given {job.Subject} other keys since it began. Cancel it, and start another");
         (tables.CommandName, tables.Stepping) = (job.Order!.Command, job);
         if (job.Kind == JobKind.Remove)
-            return new(job, new RemovalWalk(release, tables).Below(table, job.End), Remove);
+            return PlanOfRemoval(job, table);
 
         var declared = release.Jobs.GetValueOrDefault(job.Order.Name)
             ?? throw StoredJson.Unknown($"the job '{job.Order.Name}'");
@@ -56,11 +54,17 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
 
     public void Dispose() => _scope.Dispose();
 
-    private string? Remove(Row row)
+    private JobPlan PlanOfRemoval(TableJob job, TableAccess table)
     {
-        release.TableOf(tables.Binding.TableOf(row)!.Stored.Name)!.Delete(tables, row, cascades: true);
-        Settle();
-        return null;
+        if (tables.Rows.Find(table.BoundIn(tables).KeyOf(job.End.Span)) is not { } root)
+            return new(job, [], _ => null);
+        var walk = new RemovalWalk(release, tables, new(table, root));
+        return new(job, walk.Rows(), _ =>
+        {
+            walk.Due.ForEach(node => node.Table.Delete(tables, node.Row, cascades: false));
+            Settle();
+            return null;
+        });
     }
 
     private void Settle()

@@ -4,73 +4,116 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Finds what the removal of a row takes with it, each row after all its children. Removing any beginning of that list
-/// leaves no orphan. It needs no cursor, because each step begins again with the rows that are left.
+/// Finds what the removal of a row takes with it, each row after all that refer to it. Removing any beginning of that
+/// list leaves no orphan. It needs no cursor, because each step begins again with the rows that are left. Rows that
+/// refer to each other can only go together, and Tarjan's algorithm finds those.
 /// </summary>
-internal sealed class RemovalWalk(TableRelease release, TableTransaction tables)
+/// <param name="release">The leader's release.</param>
+/// <param name="tables">The transaction.</param>
+/// <param name="root">The row to remove.</param>
+internal sealed class RemovalWalk(TableRelease release, TableTransaction tables, RemovalWalk.Node root)
 {
-    /// <exception cref="CommandFailedException">Another row refers to this one without a cascade.</exception>
-    public static void CheckRemovable(TableRelease release, TableTransaction tables, TableAccess table, Row row)
-    {
-        foreach (var reference in release.References.To(table).Where(one => !one.Cascades))
-        {
-            if (ChildrenOf(tables, reference, row).FirstOrDefault(child => Row.Order.Compare(child, row) != 0)
-                is { } child)
-                throw tables.Fail(new(ReferenceChecks.HasChild(reference.Index, TableRow.Of(row).KeyText, child))
-                {
-                    Kind = FailureDetails.OfLibrary(FailureCodes.Reference, reference.Index.Name),
-                });
-        }
-    }
+    /// <summary>The job looks at any further ones.</summary>
+    private const int HoldersCheckedAtStart = 100;
 
-    /// <summary>The caller removes each row before it asks for the next. The given one comes last.</summary>
-    /// <param name="table">The table of that row.</param>
-    /// <param name="key">The <see cref="KeyBytes"/> of its key.</param>
-    public IEnumerable<Row> Below(TableAccess table, ReadOnlyMemory<byte> key)
-    {
-        if (tables.Rows.Find(table.BoundIn(tables).KeyOf(key.Span)) is not { } root)
-            yield break;
+    /// <summary>Each step reads the way down to its first row again, and must have time left for that row.</summary>
+    private const int MaxOpen = TableLimits.ReadRows / 2;
 
-        // The rows of a cycle can only go together, so they stay for the cascade of the last row.
-        var (path, staying) = (new Stack<Level>([Open(table, root)]), new SortedSet<Row>([root], Row.Order));
+    /// <summary>The rows that the walk has reached and not given out, and the place of each in that list.</summary>
+    private readonly List<Node> _open = [];
+    private readonly SortedDictionary<Row, int> _places = new(Row.Order);
+
+    /// <summary>The row that <see cref="Rows"/> has given last, and the others of its cycle.</summary>
+    public List<Node> Due { get; private set; } = [];
+
+    /// <exception cref="CommandFailedException">A row that would stay refers to the root.</exception>
+    public void CheckStart() => _ = HoldersOf(root).Take(HoldersCheckedAtStart).Count();
+
+    /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
+    public IEnumerable<Row> Rows()
+    {
+        var path = new Stack<Level>([Enter(root)]);
         while (path.TryPeek(out var level))
         {
-            if (level.Children.MoveNext())
+            if (level.Referrers.MoveNext())
             {
-                var (of, child) = level.Children.Current;
-                if (staying.Add(child))
-                    path.Push(Open(of, child));
+                if (_places.TryGetValue(level.Referrers.Current.Row, out var place))
+                    level.Lowest = Math.Min(level.Lowest, place);
                 else
-                    level.IsInCycle |= Row.Order.Compare(child, level.Row) != 0;
+                    path.Push(Enter(level.Referrers.Current));
                 continue;
             }
 
             path.Pop();
-            if (level.IsInCycle && path.TryPeek(out var parent))
-                parent.IsInCycle = true;
-            else
-                yield return level.Row;
+            if (level.Lowest < level.Place)
+            {
+                path.Peek().Lowest = Math.Min(path.Peek().Lowest, level.Lowest);
+                continue;
+            }
+
+            Due = _open[level.Place..];
+            _open.RemoveRange(level.Place, Due.Count);
+            Due.ForEach(node => _places.Remove(node.Row));
+            yield return Due[0].Row;
         }
     }
 
-    /// <summary>A child may have gone meanwhile, as that of another row.</summary>
-    private static IEnumerable<Row> ChildrenOf(TableTransaction tables, DeclaredReference reference, Row parent) =>
-        from entry in reference.EntriesOf(tables, reference.Parent.BoundIn(tables).KeyIn(parent))
-        where tables.Rows.Changes.Find(entry) is not { IsDeleted: true }
-        select tables.Charge(IndexEntries.RowOf(entry, reference.Child.BoundIn(tables), tables))!;
-
-    private Level Open(TableAccess table, Row row)
+    private Level Enter(Node node)
     {
-        CheckRemovable(release, tables, table, row);
-        var children = from reference in release.References.To(table)
-                       where reference.Cascades
-                       from child in ChildrenOf(tables, reference, row)
-                       select (reference.Child, child);
-        return new(row, children.GetEnumerator());
+        if (_open.Count == MaxOpen)
+            throw tables.Fail(new(
+                $"more than {MaxOpen} rows form a chain or a cycle. Start the removal of {node.Table.Name} "
+                + $"{TableRow.Of(node.Row).KeyText}, which lies that deep, or change its reference"));
+        var children = release.References.To(node.Table).Where(reference => reference.Cascades)
+            .SelectMany(reference => ChildrenOf(node, reference));
+        var place = _places[node.Row] = _open.Count;
+        _open.Add(node);
+        return new(place, HoldersOf(node).Concat(children).GetEnumerator()) { Lowest = place };
     }
 
-    private sealed record Level(Row Row, IEnumerator<(TableAccess Table, Row Row)> Children)
+    /// <summary>The rows that refer to one without a cascade. As in a command, they may go by another path.</summary>
+    private IEnumerable<Node> HoldersOf(Node node) =>
+        from reference in release.References.To(node.Table)
+        where !reference.Cascades
+        from holder in ChildrenOf(node, reference)
+        select GoesWithRoot(holder) ? holder : throw tables.Fail(
+            new(ReferenceChecks.HasChild(reference.Index, TableRow.Of(node.Row).KeyText, holder.Row))
+            {
+                Kind = FailureDetails.OfLibrary(FailureCodes.Reference, reference.Index.Name),
+            });
+
+    /// <summary>A child may have gone meanwhile, as that of another row.</summary>
+    private IEnumerable<Node> ChildrenOf(Node parent, DeclaredReference reference) =>
+        from entry in reference.EntriesOf(tables, parent.Table.BoundIn(tables).KeyIn(parent.Row))
+        where tables.Rows.Changes.Find(entry) is not { IsDeleted: true }
+        let row = IndexEntries.RowOf(entry, reference.Child.BoundIn(tables), tables)
+        select new Node(reference.Child, tables.Charge(row)!);
+
+    /// <summary>Whether cascades lead from the root to a row.</summary>
+    private bool GoesWithRoot(Node node)
     {
-        public bool IsInCycle { get; set; }
+        var (open, seen) = (new Queue<Node>([node]), new SortedSet<Row>([node.Row], Row.Order));
+        while (open.TryDequeue(out var child))
+        {
+            if (_places.ContainsKey(child.Row) || Row.Order.Compare(child.Row, root.Row) == 0)
+                return true;
+            foreach (var reference in release.References.From(child.Table).Where(one => one.Cascades))
+            {
+                if (reference.ParentOf(tables, child.Row) is { } parent && seen.Add(parent))
+                    open.Enqueue(new(reference.Parent, parent));
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>A stored row, with its table.</summary>
+    public readonly record struct Node(TableAccess Table, Row Row);
+
+    /// <summary>A row on the path from the root, and the rows that refer to it.</summary>
+    private sealed record Level(int Place, IEnumerator<Node> Referrers)
+    {
+        /// <summary>The first place in a cycle with it, as far as that is known.</summary>
+        public int Lowest { get; set; }
     }
 }

@@ -102,6 +102,17 @@ public sealed class SequenceSpecs : CorrectionBench
     }
 
     [Fact]
+    public void A_shard_with_rows_from_before_its_sequence_needs_a_first_id_above_them()
+    {
+        Deploy(release => _items = release.Has<long, int>());
+        Do(() => _items.Set(2, 0));
+        Start();
+        Machine.BecomeShard(new("set", Index: 1, Count: 4));
+
+        Assert.Contains("above the keys of all shards", Fails(() => Take(1)));
+    }
+
+    [Fact]
     public void The_highest_id_does_not_wrap_around()
     {
         Start();

@@ -46,6 +46,7 @@ public sealed class IndexKindSpecs : TableBench
         Assert.Equal([60, 90], Keys(() => Words().At("évén even").Page(5, Words().At("évén even").Page(1).Next).Items));
         Assert.Equal(50, Read(() => Words().At("post even").Count()));
         Assert.Equal([10, 100, 12, 14, 16, 18], Keys(() => Words().StartingWith("even 1")));
+        Assert.Equal([10], Keys(() => Words().StartingWith("even 10 ")));
         Assert.Equal([30], Keys(() => Words().At("évén").StartingWith("3")));
         Assert.Equal([30], Keys(() => Words().StartingWith("3").At("évén")));
         Assert.Empty(Keys(() => Words().At("?")));

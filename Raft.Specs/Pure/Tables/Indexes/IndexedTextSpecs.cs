@@ -20,6 +20,7 @@ public sealed class IndexedTextSpecs
     [InlineData("Größe café—naïve", "grösse café naïve")]
     [InlineData("हिन्दी भाषा", "हिन्दी भाषा")]
     [InlineData("raft東京都 ❤️", "raft 東 京 東京 都 京都")]
+    [InlineData("Donau\u00ADdampfer İstanbul 1\uFE0F\u20E3st 葛\U000E0100飾", "donaudampfer istanbul 1 st 葛 飾 葛飾")]
     [InlineData("?!", "")]
     public void Words_are_runs_of_letters_marks_and_numbers(string text, string words) =>
         Assert.Equal(words, string.Join(' ', IndexedText.WordsOf(text)));
@@ -42,6 +43,6 @@ public sealed class IndexedTextSpecs
             all.Append(IndexedText.Fold(text)).AppendJoin('|', IndexedText.WordsOf(text));
         }
 
-        Assert.Equal("199AAC13F2048D6F", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
+        Assert.Equal("59585CA86BB4457C", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
     }
 }

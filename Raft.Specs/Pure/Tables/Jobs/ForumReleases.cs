@@ -55,7 +55,7 @@ internal sealed class ForumReleases : RaftTableMachine
         {
             var (plain, loose) = (Table<int, PlainPost>("posts"), Table<int, PlainReply>("replies"));
             (SetPost, RemovePost) = ((key, row) => plain.Set(key, new(row.Author, row.Rank, row.Tags)), plain.Remove);
-            SetReply = (key, row) => loose.Set(key, new(row.Post, row.Author, row.Answers));
+            SetReply = (key, row) => loose.Set(key, new(row.Post, row.Author, row.Answers, row.Pinned));
             return;
         }
 
@@ -124,9 +124,14 @@ internal sealed class ForumReleases : RaftTableMachine
     internal sealed record Reply(
         [RaftReferences("posts", OnDelete = OnDelete.Cascade)] int Post,
         [RaftReferences("users", OnDelete = OnDelete.Cascade)] int Author,
-        [RaftReferences("replies", OnDelete = OnDelete.Cascade)] int? Answers);
+        [RaftReferences("replies", OnDelete = OnDelete.Cascade)] int? Answers)
+    {
+        /// <summary>It holds the same post, and so goes with each post that it holds.</summary>
+        [RaftReferences("posts")]
+        public int? Pinned { get; init; }
+    }
 
     private sealed record PlainPost(int Author, int Rank, RaftSet<string> Tags);
 
-    private sealed record PlainReply(int Post, int Author, int? Answers);
+    private sealed record PlainReply(int Post, int Author, int? Answers, int? Pinned = null);
 }

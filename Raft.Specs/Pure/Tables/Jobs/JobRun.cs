@@ -133,7 +133,7 @@ internal sealed class JobRun
             if (choice < 12)
                 Leader.SetPost(key, post);
             else if (choice < 18)
-                Leader.SetReply(key, reply);
+                Leader.SetReply(key, choice % 2 == 0 ? reply : reply with { Pinned = reply.Post });
             else
                 _ = choice == 18 ? Leader.RemovePost(key) : _random.Next(4) == 0 && Leader.Users.Remove(user);
         });

@@ -45,6 +45,32 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    public void A_row_that_holds_another_is_no_obstacle_if_it_goes_too_and_each_small_cycle_goes_by_itself()
+    {
+        // Each question below the root pins its own answer, and the first of them also pins the root.
+        Load(_nodes, 41, key => key == 1 ? new(null)
+            : key % 2 == 0 ? new(1, key + 1) : new(key - 1, key == 3 ? 1 : null));
+        MaxCommandBytes = 2000;
+
+        Assert.Equal(RaftJobState.Done, Finish(Start(() => Machine.Removes(_nodes, 1))).State);
+        Assert.Equal(0, Read(() => _nodes.Count));
+    }
+
+    [Fact]
+    public void A_chain_that_is_too_long_names_a_row_whose_removal_lets_the_job_go_on()
+    {
+        Engine.RowsOfAChore = 5000;
+        foreach (var keys in Enumerable.Range(1, 5010).Chunk(2000))
+            Do(() => Array.ForEach(keys, key => _nodes.Set(key, new(key == 1 ? null : key - 1))));
+        var job = Start(() => Machine.Removes(_nodes, 1));
+
+        Assert.Equal((RaftJobState.Failed, 0), Finish(job));
+        Assert.Contains("Start the removal of items 5001", Assert.Single(Engine.Symptoms).Detail);
+        Do(() => _nodes.Remove(5001));
+        Assert.Equal((RaftJobState.Done, 5000), Finish(job));
+    }
+
+    [Fact]
     public void A_new_row_with_the_same_key_waits_for_the_end_of_the_job()
     {
         Load(_nodes, 1, _ => new(null));
