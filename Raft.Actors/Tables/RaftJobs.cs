@@ -10,6 +10,24 @@ public static class RaftJobs
     private static readonly TimeSpan LastPoll = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
+    /// Starts a job in each shard of a set, one after the other, and returns the jobs in that order. The command needs
+    /// no key. If one start fails, the call throws, and the jobs of the earlier shards go on.
+    /// </summary>
+    /// <exception cref="CommandFailedException">The handler threw.</exception>
+    /// <exception cref="RaftRequestException">A start was refused, or its outcome is unknown.</exception>
+    /// <exception cref="ArgumentException">The client is not from this library.</exception>
+    public static async Task<IReadOnlyList<RaftJob>> SendAll(
+        this IRaftClient<RaftTableMachine> client, IRaftCommand<RaftJob> start, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(start);
+        var own = Own(client);
+        List<RaftJob> jobs = [];
+        foreach (var shard in await own.Groups(cancel).ConfigureAwait(false))
+            jobs.Add(await own.SendTo(shard, start, cancel).ConfigureAwait(false));
+        return jobs;
+    }
+
+    /// <summary>
     /// Returns the state and the progress of a job; or null if there is no such job. A group remembers its last 10,000.
     /// </summary>
     /// <exception cref="RaftRequestException">The group could not answer.</exception>
@@ -68,10 +86,13 @@ public static class RaftJobs
         };
     }
 
+    private static MachineClient Own(IRaftClient<RaftTableMachine> client) =>
+        client as MachineClient ?? throw new ArgumentException("It is no client of a group", nameof(client));
+
     private static async Task<(RaftClient Group, TimeSpan Limit)> GroupOf(
         IRaftClient<RaftTableMachine> client, long id, CancellationToken cancel)
     {
-        var own = client as MachineClient ?? throw new ArgumentException("It is no client of a group", nameof(client));
+        var own = Own(client);
         var all = (await own.Groups(cancel).ConfigureAwait(false)).ToList();
         return (all[JobRecords.ShardOf(id, all.Count)], own.Timeout);
     }

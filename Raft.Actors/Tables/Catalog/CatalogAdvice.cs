@@ -45,6 +45,9 @@ internal static class CatalogAdvice
         TwoLayouts(var index, var column, var one, var other) =>
             $"The index {index.Name} needs one form of {column}, but those of '{one}' and '{other}' differ. First "
             + "deploy a release that declares both subclasses, or index another property.",
+        UnwrittenColumn({ IsUnique: false } index, var column) =>
+            $"This release lacks {column}, so its rows would violate the reference {index.Name}. First deploy the "
+            + "property without [RaftReferences], and drop the reference with raft tables --drop-index.",
         UnwrittenColumn(var index, var column) =>
             $"This release lacks {column}, so its rows would collide in the index {index.Name}. First deploy the "
             + "property without [RaftIndex], and drop the index with raft tables --drop-index.",

@@ -28,7 +28,7 @@ internal abstract record CatalogDifference
     /// <summary>Two subclasses, given by their paths, have different forms of an indexed property.</summary>
     public sealed record TwoLayouts(TableIndex Index, string Column, string One, string Other) : CatalogDifference;
 
-    /// <summary>The release lacks a property of a unique index.</summary>
+    /// <summary>The release lacks a property of a unique index or of a reference.</summary>
     public sealed record UnwrittenColumn(TableIndex Index, string Column) : CatalogDifference;
 
     /// <summary>A value in the reply to a message has another type than in an earlier release.</summary>

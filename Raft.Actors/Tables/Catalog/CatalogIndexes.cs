@@ -24,7 +24,7 @@ internal static class CatalogIndexes
         }
 
         // A release from before a part of a compound index still writes the others, so it must go on running.
-        foreach (var index in catalog.Indexes.Where(index => index.IsUnique))
+        foreach (var index in catalog.Indexes.Where(index => index.HasRules))
         {
             var own = schema.Root.Find(index.Table);
             var lacking = index.Columns.Zip(index.ValuesIn(own), index.ValuesIn(root.Find(index.Table)))

@@ -132,13 +132,21 @@ internal sealed class TableAccess(
 
     /// <param name="property">The properties of an index, or none for the order of the keys.</param>
     /// <param name="kind">Whether they are of the key, or that of an index of words.</param>
-    public TableScan Seek(LambdaExpression[] property, IndexKind kind = IndexKind.Plain)
+    public TableScan Seek(LambdaExpression[] property, IndexKind kind = IndexKind.Plain) =>
+        Seek(property.Length == 0 ? null : indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
+            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property)));
+
+    /// <param name="order">See <see cref="TableIndex.Order"/>; empty for the order of the keys.</param>
+    public TableScan Seek(string order) => Seek(order.Length == 0
+        ? null
+        : indexes.Values.Select(one => one.Index).FirstOrDefault(index => index.Order == order)
+            ?? throw StoredJson.Unknown($"the index {order}"));
+
+    private TableScan Seek(TableIndex? wanted)
     {
         var (tables, table) = (Current, BoundIn(Current));
-        if (property.Length == 0)
+        if (wanted is null)
             return new(this, tables, null, tables.Rows.Changes.Copy());
-        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
-            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property));
         ConverterIn(tables)?.Indexes.CheckSearch(tables, wanted);
 
         // An index that becomes unique is built anew, and the old one has the same order.

@@ -67,6 +67,47 @@ internal sealed record TableScan
 
     private string Order => _index?.Order ?? "";
 
+    /// <summary>The last migration that has given its bounds or its table's keys another meaning, or 0.</summary>
+    public int Version => Math.Max(
+        _tables.Catalog.MigrationOf(_table.Name, list: ""), _tables.Catalog.MigrationOf(_table.Name, Order));
+
+    /// <summary>Reads what <see cref="Write"/> has returned.</summary>
+    public static TableScan Read(TableAccess table, ReadOnlyMemory<byte> bytes)
+    {
+        var from = new CompactReader(bytes);
+        var all = table.Seek(from.Text());
+        return all with
+        {
+            MayRepeat = from.Flag(),
+            HasOneValue = from.Flag(),
+            List = Bound(),
+            Low = Bound(),
+            High = Bound(),
+            Gaps = [.. Enumerable.Range(0, (int)from.Number()).Select(_ => (Bound(), Bound()))],
+            Words = [.. Enumerable.Range(0, (int)from.Number()).Select(_ => Bound())],
+        };
+
+        byte[] Bound() => from.Flag() ? [.. all._id, .. from.Blob().Span] : all.High;
+    }
+
+    /// <summary>The bounds that a job stores. Like a token they have no id, so they survive a rebuild.</summary>
+    public ReadOnlyMemory<byte> Write()
+    {
+        var to = new CompactWriter().Text(Order).Flag(MayRepeat).Flag(HasOneValue);
+        Bounds([List, Low, High]);
+        to.Number(Gaps.Length);
+        Bounds(Gaps.SelectMany(gap => new[] { gap.Low, gap.High }));
+        to.Number(Words.Length);
+        Bounds(Words);
+        return to.Written;
+
+        void Bounds(IEnumerable<byte[]> bounds)
+        {
+            foreach (var bound in bounds)
+                _ = bound.AsSpan().StartsWith(_id) ? to.Flag(true).Blob(bound.AsSpan(_id.Length)) : to.Flag(false);
+        }
+    }
+
     public TableScan Narrow(RangeBound bound)
     {
         if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
@@ -277,8 +318,16 @@ internal sealed record TableScan
         return IndexValues.Of(table, TableRow.Of(row)).In(_index!, columns);
     }
 
-    private bool IsFirstOfItsRow(Row entry) =>
-        entry.Name.Span.SequenceEqual((Whole ?? this).FirstEntryOf(RowAt(entry)));
+    private bool IsFirstOfItsRow(Row entry) => Words.All(word => HasWord(entry, word))
+        && entry.Name.Span.SequenceEqual((Whole ?? this).FirstEntryOf(RowAt(entry)));
+
+    /// <summary>Asks the index, so that a row which lacks the word does not count as read.</summary>
+    private bool HasWord(Row entry, byte[] word)
+    {
+        _tables.Passes(TableLimits.EntriesOfAKey);
+        byte[] name = [.. word, .. IndexEntries.KeyIn(entry).Span];
+        return _tables.Rows.Between(Stored, name, [.. name, 0], false, _asOf).Any();
+    }
 
     /// <summary>The name of a row's lowest entry in the range, or null if it has none or lacks a word.</summary>
     private byte[]? FirstEntryOf(Row row)

@@ -124,8 +124,8 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
         catch (CommandFailedException) when (tables.Rows.Changes.Bytes + otherBytes > tables.MaxResultBytes)
         {
             throw tables.Postpone(
-                $"the command must wait until the migration of version {job.Version} has switched, because its rows in "
-                + "both forms would be larger than raft.max-command-size");
+                $"the command must wait until the migration of version {job.Version} has switched, because "
+                + TableFailure.InBothForms);
         }
     }
 

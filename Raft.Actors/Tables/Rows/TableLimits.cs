@@ -29,6 +29,9 @@ internal static class TableLimits
 /// <summary>The failures that are no outcome of a command. They end no timer and no effect.</summary>
 internal static class TableFailure
 {
+    /// <summary>How the reason ends for which a command waits although a smaller one would not.</summary>
+    public const string InBothForms = "its rows in both forms would be larger than raft.max-command-size";
+
     /// <summary>The same request can succeed later.</summary>
     public static CommandFailedException NotNow(string reason) => new(reason) { IsTemporary = true };
 

@@ -33,6 +33,7 @@ internal sealed class TableActivation(TableRelease release, TableTransaction tab
                 + $"release has not run. Write Succeeds({Catalog.Version}). Delete the migration if it is the old one, "
                 + $"or else give it the version {Catalog.Version + 1}");
         RefusePendingMessages(_steps);
+        RefuseRunningJobs();
         UnfinishedFills.Check(tables, _steps);
         if (Needed == 0)
             return _steps.IsEmpty ? release.Migrations.Pending(Catalog, version).LastOrDefault()?.Version ?? 0 : 0;
@@ -77,6 +78,20 @@ internal sealed class TableActivation(TableRelease release, TableTransaction tab
         tables.SetJobs([.. tables.Jobs, .. erasures]);
         TableChore.NoteCompleteVersion(tables);
         return $"version {version} is activated";
+    }
+
+    /// <summary>A job that went on without a value of its command would change other rows than it was told to.</summary>
+    private void RefuseRunningJobs()
+    {
+        foreach (var order in tables.Jobs.Where(job => job.Kind == JobKind.Visit).Select(job => job.Order!))
+        {
+            var command = TableSchema.NameOf(MessageKind.Command, order.Name);
+            if (_steps.FirstOrDefault(step => step.Kind == StepKind.Drop && TableCatalog.IsWithin(step.Path, command))
+                is { } drop)
+                throw new CommandFailedException(FormattableString.Invariant(
+                    $"'{drop.Path}' cannot be dropped before the job {order.Id} has ended. Let a release that has it ")
+                    + "finish the job, or end that with raft tables --cancel-job");
+        }
     }
 
     /// <summary>No release could ever run a timer or an effect whose type is dropped.</summary>

@@ -19,6 +19,9 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
 
     private MigrationCopy? _copy;
 
+    /// <summary>The share of its limits that a step had used when it came to its first row.</summary>
+    private double _plannedShare;
+
     /// <summary>A step ends when it has written this much. One more row and the jobs must still fit.</summary>
     private int StepBytes => Math.Min(MaxBytes, tables.MaxResultBytes / 4);
 
@@ -138,9 +141,11 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
             var plan = planOf(job);
             (job, saved.Job, cursor) = (plan.Job, plan.Job, plan.Job.Cursor);
             var jobBytes = TableJob.WriteAll(tables.Jobs).Length;
-            tables.Clock?.Planned();
             foreach (var row in plan.Rows)
             {
+                // The way to the first row belongs to the plan. If that is long, a step would else take only this row.
+                if (passed == 0)
+                    Begin();
                 if (passed == tables.RowsOfAChore || (passed > 0 && IsFull(read, job)))
                     return (Progress(), false);
                 present = row;
@@ -198,10 +203,16 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
     private static RowTable StoredOf(TableJob job) =>
         job.Kind == JobKind.EraseIndex ? TableHead.Entries : TableHead.Data;
 
+    private void Begin()
+    {
+        tables.Clock?.Planned();
+        _plannedShare = tables.UsedShare;
+    }
+
     /// <summary>The rows that an application's step replaces must fit into the correction that undoes it.</summary>
     private bool IsFull(long readBytes, TableJob job) =>
         tables.Rows.Changes.Bytes > StepBytes || readBytes > MaxReadBytes || tables.Clock?.IsOver == true
-        || (job.Order is not null && (tables.ReadBytes > StepBytes || tables.UsedShare > 0.25));
+        || (job.Order is not null && (tables.ReadBytes > StepBytes || tables.UsedShare > _plannedShare + 0.25));
 
     /// <summary>The plan for a step of the library's own work.</summary>
     private JobPlan PlanOf(TableJob job)

@@ -13,7 +13,7 @@ internal sealed class ImportQueue<TItem>(Func<RaftList<TItem>, Task> send)
     private const int BatchesBeforeGrowth = 16;
 
     private readonly List<(TItem Item, long Number)> _waiting = [];
-    private int _size = FirstSize, _untilGrowth;
+    private int _size = FirstSize, _largest = MaxSize, _untilGrowth;
 
     /// <param name="item">The item.</param>
     /// <param name="number">Its place in the whole import, from 1.</param>
@@ -53,11 +53,18 @@ internal sealed class ImportQueue<TItem>(Func<RaftList<TItem>, Task> send)
             (_size, _untilGrowth) = (count / 2, BatchesBeforeGrowth);
             return;
         }
+        catch (RaftRequestException waited) when (count > 1 && waited.Outcome is CommandAnswer.NotCommitted late
+            && late.Reason.Contains(TableFailure.InBothForms, StringComparison.Ordinal))
+        {
+            // Each such attempt takes the whole time limit, so the batches stay small.
+            _size = _largest = count / 2;
+            return;
+        }
 
         _waiting.RemoveRange(0, count);
         if (_untilGrowth > 0)
             _untilGrowth--;
         else
-            _size = Math.Min(MaxSize, _size * 2);
+            _size = Math.Min(_largest, _size * 2);
     }
 }

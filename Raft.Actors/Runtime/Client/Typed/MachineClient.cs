@@ -64,13 +64,17 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     }
 
     public async Task<TReply> Send<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
-        await TrySend(command, _timeout, cancel).ConfigureAwait(false) switch
-        {
-            { IsCommitted: true } answer => answer.Value!,
-            { Outcome: CommandAnswer.Failed failed } =>
-                throw new CommandFailedException(failed.Reason) { Kind = failed.FailureDetails },
-            var other => throw new RaftRequestException(other.Outcome),
-        };
+        ReplyOf(await TrySend(command, _timeout, cancel).ConfigureAwait(false));
+
+    /// <summary>Sends to one of the <see cref="Groups"/>, whatever the command's key is.</summary>
+    public async Task<TReply> SendTo<TReply>(RaftClient shard, IRaftCommand<TReply> command, CancellationToken cancel)
+    {
+        var (_, calls) = await Connect(cancel).ConfigureAwait(false);
+        return ReplyOf(LacksName(command) is { } problem
+            ? new(new CommandAnswer.Refused(problem), default)
+            : await calls.Execute<TReply>(_ => shard, command, command.GetType(), _timeout, cancel)
+                .ConfigureAwait(false));
+    }
 
     public Task<TypedAnswer<TReply>> TrySend<TReply>(IRaftCommand<TReply> command, CancellationToken cancel) =>
         TrySend(command, _timeout, cancel);
@@ -163,6 +167,14 @@ internal class MachineClient(Func<Task<ClientRoute>> connect, TimeSpan? timeout,
     private static string? LacksName(IRaftRequest request) => TypeNames.Of(request.GetType()) is null
         ? $"{request.GetType().Name} has no name. Give it a [RaftType(\"its-name\")] and a handler"
         : null;
+
+    private static TReply ReplyOf<TReply>(TypedAnswer<TReply> answer) => answer switch
+    {
+        { IsCommitted: true } => answer.Value!,
+        { Outcome: CommandAnswer.Failed failed } =>
+            throw new CommandFailedException(failed.Reason) { Kind = failed.FailureDetails },
+        _ => throw new RaftRequestException(answer.Outcome),
+    };
 
     private async Task<TypedAnswer<TReply>> CheckAndSend<TReply>(
         IRaftCommand<TReply> command, TimeSpan limit, CancellationToken cancel)

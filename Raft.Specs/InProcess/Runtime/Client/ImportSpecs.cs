@@ -56,6 +56,36 @@ public sealed class ImportSpecs : IDisposable
     }
 
     [Fact]
+    public async Task Batches_that_wait_for_a_migration_because_of_their_size_stay_smaller()
+    {
+        var waited = 0;
+        var queue = new ImportQueue<int>(batch => batch.Count > 100 && ++waited > 0
+            ? throw new RaftRequestException(new CommandAnswer.NotCommitted(TableFailure.InBothForms))
+            : Task.Run(() => _sizes.Add(batch.Count)));
+
+        foreach (var item in Enumerable.Range(1, 5000))
+            await queue.Add(item, item);
+        await queue.Finish();
+
+        Assert.Equal((5000, 1), (_sizes.Sum(), waited));
+    }
+
+    [Fact]
+    public void A_job_for_all_shards_visits_the_rows_of_each()
+    {
+        RaftClient[] shards = [Shard(1), Shard(2)];
+        var route = new ClientRoute(_ => shards[0], () => shards[0], HasFeed: false) { All = () => shards };
+        var set = new MachineClient<Notes>(() => Task.FromResult(route), null, null);
+        Import([new(1, "", 0)], shards[0].For<Notes>());
+        Import([new(2, "", 0), new(3, "", 0)], shards[1].For<Notes>());
+
+        var jobs = _cluster.Wait(_cluster.Start(() => set.SendAll(new Clear())));
+
+        Assert.Equal([1, 2], jobs.Select(job => _cluster.Wait(_cluster.Start(() => set.WaitForJob(job.Id))).RowsDone));
+        Assert.Empty(Stored(1).Concat(Stored(2)));
+    }
+
+    [Fact]
     public void Each_item_reaches_its_own_shard()
     {
         RaftClient[] shards = [Shard(1), Shard(2)];
@@ -90,12 +120,16 @@ public sealed class ImportSpecs : IDisposable
     [RaftType("keep")]
     private sealed record Keep(RaftList<Note> Notes) : IRaftCommand;
 
+    [RaftType("clear")]
+    private sealed record Clear : IRaftJob;
+
     private sealed class Notes : RaftTableMachine
     {
         public Notes()
         {
             var notes = Table<long, Note>("notes");
             var ids = Sequence(notes);
+            Job((Clear _) => notes.Seek(), (_, id, _) => notes.Remove(id));
             Command((Keep keep) =>
             {
                 foreach (var note in keep.Notes)

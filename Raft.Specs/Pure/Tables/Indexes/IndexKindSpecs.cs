@@ -55,6 +55,16 @@ public sealed class IndexKindSpecs : TableBench
     }
 
     [Fact]
+    public void A_rare_word_before_a_common_beginning_reads_only_its_own_rows()
+    {
+        var posts = Deploy<Post>();
+        foreach (var keys in Enumerable.Range(1, 12_000).Chunk(2000))
+            Do(() => Array.ForEach(keys, key => posts.Set(key, new([], key == 11_999 ? "zebra chair" : "chair"))));
+
+        Assert.Equal([11_999], Keys(() => posts.SeekWords(post => post.Title).StartingWith("zebra c")));
+    }
+
+    [Fact]
     public void A_unique_index_that_ignores_case_is_added_in_one_release_and_kept_by_the_one_before()
     {
         Load(Deploy<User>(), 5, key => new($"User{key}@Straße.de"));

@@ -27,6 +27,18 @@ public sealed class ReferenceSpecs : TableBench
     }
 
     [Fact]
+    public void A_release_cannot_drop_a_property_whose_default_would_violate_its_reference()
+    {
+        DeployWith<Owned>();
+        Do(() => _parents.Set(1, ""));
+
+        var items = DeployWith<Unowned>((release, _) => release.Drops("items.Parent"));
+
+        var refusal = Assert.Throws<CommandFailedException>(() => Load(items, 1, _ => new("")));
+        Assert.Contains("would violate the reference", refusal.Message);
+    }
+
+    [Fact]
     public void A_parent_can_go_only_with_its_children()
     {
         var children = DeployWith<Child>();
@@ -175,6 +187,10 @@ public sealed class ReferenceSpecs : TableBench
             _parents = release.Has<int, string>("parents");
             more?.Invoke(release, table);
         });
+
+    private sealed record Owned(string Name, [RaftReferences("parents")] int Parent = 0);
+
+    private sealed record Unowned(string Name);
 
     private sealed record Loose(int? Parent);
 

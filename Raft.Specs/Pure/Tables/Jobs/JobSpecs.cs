@@ -105,6 +105,35 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
+    public void The_bounds_of_a_job_are_those_of_its_start()
+    {
+        Deploy<Item>((release, items) => (release, _items = items).release.Visits(
+            (Raise job) => items.Seek(item => item.Rank).At(items[job.Below].Rank),
+            (_, key, _) => items.Set(key, new(7))));
+        Load(_items, 10, key => new(key % 2));
+
+        Assert.Equal((RaftJobState.Done, 5), Finish(Send(new Raise(Below: 1))));
+        Assert.Equal("7 0 7 0 7 0 7 0 7 0", Ranks());
+    }
+
+    [Fact]
+    public void A_value_of_a_command_cannot_be_dropped_before_its_job_has_ended()
+    {
+        DeployRaise();
+        Load(_items, 2, _ => new(0));
+        var job = Send(new Raise(Below: 1));
+        Deploy<Item>((release, items) =>
+        {
+            release.Visits((RaiseAll _) => items.Seek(), (_, key, _) => items.Set(key, new(1)));
+            release.DropsWith("command:raise.Below", 0);
+        });
+
+        Assert.Contains($"before the job {job.Id} has ended", Fails(() => Activate(2)));
+        Cancel(job);
+        Activate(2);
+    }
+
+    [Fact]
     public void A_release_without_the_job_keeps_it_for_one_that_has_it()
     {
         DeployRaise();
@@ -197,6 +226,9 @@ public sealed class JobSpecs : JobBench
         });
 
     private string Ranks() => Read(() => string.Join(' ', _items.Seek().Select(item => item.Value.Rank)));
+
+    [RaftType("raise")]
+    private sealed record RaiseAll : IRaftJob;
 
     private sealed record Item([RaftIndex] int Rank);
 
