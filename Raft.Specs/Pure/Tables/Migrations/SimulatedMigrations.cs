@@ -192,9 +192,10 @@ internal sealed class SimulatedMigrations(
             {
                 if (cluster.Leader is { } node && _running[node.Id].Engine.Versions.Oldest < _newest)
                     cluster.Ask(node, Frame(command));
-            }
 
-            cluster.Run(TimeSpan.FromSeconds(1));
+                // One at a time, because a leader with a short queue would refuse the last one in every round.
+                cluster.Run(TimeSpan.FromSeconds(1) / 3);
+            }
         }
     }
 
