@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Released;
 
 namespace Raft.Specs.Tools.Measure;

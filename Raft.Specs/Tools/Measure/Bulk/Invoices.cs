@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Configuration;
-using Raft.Actors;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.Tools.Measure;
