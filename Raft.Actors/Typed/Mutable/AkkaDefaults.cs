@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -60,14 +61,18 @@ internal static class AkkaDefaults
             if (argument is null && (empty is null || !member.Writable))
                 continue;
             var (value, zero) = (ValueIn(empty), JsonContracts.ZeroOf(member.PropertyType!));
-            var isAdded = new[] { member, argument }.Any(one =>
-                one?.AttributeProvider?.GetAttributes(typeof(SinceAttribute), inherit: true) is [_, ..]);
-            yield return ($"{type.FullName?.Split('[')[0]}.{member.PropertyName}", new(
+            var (isAdded, isConstant) = (Has<SinceAttribute>(), ValueComparer.AreIdentical(value, ValueIn(other)));
+            yield return ($"{type}.{member.PropertyName}", new(
                 $"{TypeNames.Show(type)}.{member.PropertyName}", value, JsonConvert.SerializeObject(value),
                 json => Read(json, member.PropertyType!))
             {
-                IsUsed = Equals(value, zero) || (isAdded && ValueComparer.AreIdentical(value, ValueIn(other))),
+                IsUsed = Equals(value, zero) || (isConstant && (isAdded || Has<DefaultValueAttribute>())),
+                NeedsSinceIfNew = isConstant && !isAdded && value is not null && !value.Equals(zero)
+                    && StorableTypes.IsAtom(value.GetType()),
             });
+
+            bool Has<TAttribute>() => new[] { member, argument }.Any(one =>
+                one?.AttributeProvider?.GetAttributes(typeof(TAttribute), inherit: true) is [_, ..]);
 
             object? ValueIn(object? created) =>
                 argument is null ? member.ValueProvider!.GetValue(created!) : ValueOf(argument);

@@ -11,6 +11,7 @@ internal static class RestoreCheck
     private const int MaxDepth = 6;
 
     private static readonly ConcurrentDictionary<Type, Field[]> Known = new();
+    private static readonly ConcurrentDictionary<Type, bool> Changeable = new();
 
     /// <summary>The comparers of the collections in the fields of a machine, by their paths.</summary>
     public static Dictionary<string, KeyComparer> ComparersOf(object machine) =>
@@ -23,11 +24,15 @@ internal static class RestoreCheck
         .FirstOrDefault(now =>
             before.GetValueOrDefault(now.Key) is { Identity: not null } own && !own.IsLike(now.Value)).Key;
 
-    /// <summary>The path of a mutable object that two captures share, or null. It looks at all their parts.</summary>
+    /// <summary>
+    /// The path of a mutable object that two captures share, or null. It looks at all their parts. A lazy sequence
+    /// always counts, because it can read anything later.
+    /// </summary>
     public static string? SharedPart(object one, object other)
     {
         var known = MutableParts(other).Select(part => part.Value).ToHashSet(ReferenceEqualityComparer.Instance);
-        return MutableParts(one).FirstOrDefault(part => known.Contains(part.Value)).Path;
+        return MutableParts(one)
+            .FirstOrDefault(part => part.Value is IEnumerator || known.Contains(part.Value)).Path;
     }
 
     private static IEnumerable<(string Path, object Value)> MutableParts(object state)
@@ -36,7 +41,8 @@ internal static class RestoreCheck
         var open = new Stack<(string Path, object Value)>([(TypeNames.Show(state.GetType()), state)]);
         while (open.TryPop(out var part))
         {
-            if (part.Value is Array { Length: > 0 } or JsonNode || ValueComparer.IsMutable(part.Value))
+            if (part.Value is Array { Length: > 0 } or JsonNode or IEnumerator || ValueComparer.IsMutable(part.Value)
+                || IsMutableCollection(part.Value.GetType()))
                 yield return part;
             foreach (var inner in PartsIn(part.Value, part.Path))
             {
@@ -46,17 +52,26 @@ internal static class RestoreCheck
         }
     }
 
-    /// <summary>A read-only wrapper is new in each capture, so the collection in its field counts too.</summary>
+    /// <summary>A wrapper is new in each capture, so the collection in its field counts as well as its items.</summary>
     private static IEnumerable<(string Path, object Value)> PartsIn(object value, string path)
     {
-        var type = value.GetType();
-        if (value is not IEnumerable items || type.Namespace == "System.Collections.ObjectModel")
-            return FieldsOf(value, path, withIgnored: false);
-        var itemPath = $"{path}[…]";
-        return type.GetElementType() is { IsPrimitive: true }
-            ? []
-            : items.Cast<object?>().Where(HasParts).Select(item => (itemPath, item!));
+        var (fields, itemPath) = (FieldsOf(value, path, withIgnored: false), $"{path}[…]");
+        return value is IEnumerator ? []
+            : value is not IEnumerable items || value.GetType().GetElementType() is { IsPrimitive: true } ? fields
+            : fields.Concat(items.Cast<object?>().Where(HasParts).Select(item => (itemPath, item!)));
     }
+
+    /// <summary>Whether it is a collection of .NET that can change, or derives from one.</summary>
+    private static bool IsMutableCollection(Type type) => Changeable.GetOrAdd(type, static one => !one.IsValueType
+        && (OwnsItsItems(one)
+            ? one.Namespace is not (null or "System.Collections.Immutable" or "System.Collections.Frozen")
+            : one.BaseType is { } parent && IsMutableCollection(parent)));
+
+    /// <summary>The collections of .NET that wrap no other, and the constant ones that the compiler writes.</summary>
+    private static bool OwnsItsItems(Type type) => type.IsAssignableTo(typeof(IEnumerable))
+        && (type.Namespace is { } name
+            ? name.Split('.') is ["System", "Collections"] or ["System", "Collections", not "ObjectModel"]
+            : type.Name.StartsWith("<>z__", StringComparison.Ordinal));
 
     private static IEnumerable<(string Path, object Value)> Fields(object value, string path, int depth = 0) =>
         (depth == MaxDepth || value is IEnumerable ? [] : FieldsOf(value, path, withIgnored: true))
@@ -74,6 +89,7 @@ internal static class RestoreCheck
         .. from field in StorableTypes.FieldsOf(type)
            where field.DeclaringType!.Namespace != typeof(RestoreCheck).Namespace
                && field.DeclaringType.Namespace?.Split('.')[0] is not ("Akka" or "Microsoft")
+               && !OwnsItsItems(field.DeclaringType)
            let member = StorableTypes.MemberOf(field)
            let isIgnored = ValueComparer.IsIgnored(field) || ValueComparer.IsIgnored(member)
            select new Field(field, $".{member.Name}", isIgnored),

@@ -14,6 +14,10 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
         private readonly MemoryStream? _early =
             machine._shared is null ? null : WriteNow(machine._bytes, state, asJson);
 
+        /// <summary>Without a second machine, only a second capture of this one can show what they share.</summary>
+        private readonly object? _twin =
+            machine._shared is null && !(machine._hasSecond ??= machine.HasSecondMachine()) ? machine.Capture() : null;
+
         private bool HasCommandRun => Interlocked.Read(ref machine._changes) != _changes;
 
         private string Shallow =>
@@ -23,6 +27,8 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
 
         public void WriteTo(Stream target)
         {
+            if (_twin is not null)
+                machine._shared ??= SharedWith(_twin);
             try
             {
                 Write(_early is null ? target : Stream.Null);
@@ -55,6 +61,18 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
             catch (Exception)
             {
                 return null;
+            }
+        }
+
+        private string? SharedWith(object twin)
+        {
+            try
+            {
+                return RestoreCheck.SharedPart(state!, twin);
+            }
+            catch (InvalidOperationException) when (HasCommandRun)
+            {
+                return "a collection";          // that command has changed it during the search
             }
         }
 

@@ -26,6 +26,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
+    private bool? _hasSecond;
     private Action<string>? _warn;
     private long _changes;
 

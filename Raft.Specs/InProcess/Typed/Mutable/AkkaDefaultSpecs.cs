@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Akka.Actor;
 using Akka.TestKit.Xunit2;
@@ -25,6 +26,21 @@ public sealed class AkkaDefaultSpecs : TestKit
     [Fact]
     public void A_default_that_is_always_stored_can_be_edited_and_a_member_can_be_added() =>
         Assert.Null(EditsOf<Plain.Rev2, Plain.Rev4>());
+
+    [Fact]
+    public void A_value_that_an_attribute_makes_Akka_leave_out_cannot_be_edited() =>
+        Assert.Contains("Vat was 19, and is now 21", EditsOf<Marked.Rev1, Marked.Rev2>());
+
+    [Fact]
+    public void A_new_member_with_a_default_needs_its_mark() =>
+        Assert.Contains("Vat is new and has a default, so it needs [Since(2)]", EditsOf<Plain.Rev1, Plain.Rev5>());
+
+    [Fact]
+    public void Two_forms_of_a_generic_type_have_their_own_defaults()
+    {
+        Assert.Null(EditsOf<Boxed.Rev1, Boxed.Rev2>());
+        Assert.Null(EditsOf<Boxed.Rev1, Boxed.Rev3>());
+    }
 
     [Fact]
     public void A_default_that_varies_is_no_edit() => Assert.Null(EditsOf<Plain.Rev4, Plain.Rev4>());
@@ -61,6 +77,24 @@ public sealed class AkkaDefaultSpecs : TestKit
         }
     }
 
+    private static class Marked
+    {
+        public sealed record Rev1([property: DefaultValue(19)] int Vat = 19);
+
+        public sealed record Rev2([property: DefaultValue(21)] int Vat = 21);
+    }
+
+    private static class Boxed
+    {
+        public sealed record Box<T>(T Value);
+
+        public sealed record Rev1(Box<int> Count);
+
+        public sealed record Rev2(Box<string>? Title, Box<int> Count);
+
+        public sealed record Rev3(Box<int> Count, Box<string>? Title);
+    }
+
     private static class Plain
     {
         public sealed record Rev1(int Count)
@@ -74,6 +108,8 @@ public sealed class AkkaDefaultSpecs : TestKit
         {
             public string? Note { get; init; } = "none";
         }
+
+        public sealed record Rev5(int Count, int Vat = 19);
 
         public sealed record Rev4(int Count = 2, [Since(2)] int Vat = 19)
         {

@@ -91,6 +91,38 @@ public sealed class CaptureSpecs
             Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
     }
 
+    [Fact]
+    public void A_machine_without_a_second_instance_is_checked_by_two_captures_of_its_own()
+    {
+        IStateMachine seats = new LoneSeats();
+        var image = seats.Capture();
+
+        seats.Apply(seats.Write(new Go()));
+
+        Assert.Contains(
+            "Capture does not copy",
+            Assert.Throws<UnrestorableStateException>(() => image.WriteTo(Stream.Null)).Message);
+    }
+
+    [Fact]
+    public void Whatever_stands_between_a_capture_and_mutable_data_is_seen_through()
+    {
+        var (balances, sold) = (new Balances { [1] = 1 }, new long[1]);
+        IReadOnlyList<long> constant = [1, 2];
+        Func<object>[] shallow =
+        [
+            () => balances, () => balances.Values, () => sold.Select(one => one), () => new ArraySegment<long>(sold),
+            () => Enumerable.Range(0, 1).Select(at => sold[at]), () => new Shelf(sold),
+        ];
+        Func<object>[] deep = [() => new Balances { [1] = 1 }, () => new Shelf([.. sold]), () => constant];
+
+        Assert.All(shallow, capture => Assert.NotNull(SharedPart(capture)));
+        Assert.All(deep, capture => Assert.Null(SharedPart(capture)));
+
+        static string? SharedPart(Func<object> capture) =>
+            RestoreCheck.SharedPart(Tuple.Create(capture()), Tuple.Create(capture()));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -136,7 +168,21 @@ public sealed class CaptureSpecs
         protected override void Restore(Hall state) => (_rows, _takings) = (state.Rows, [.. state.View]);
     }
 
-    private sealed class Seats : TypedMachine<Go, Go, long, long[]>
+    private sealed class Balances : Dictionary<int, long>;
+
+    private sealed class Shelf(long[] sold) : IEnumerable<long>
+    {
+        public IEnumerator<long> GetEnumerator() => sold.AsEnumerable().GetEnumerator();
+
+        System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+
+    private sealed class LoneSeats : Seats
+    {
+        protected override Seats? CreateEmpty() => null;
+    }
+
+    private class Seats : TypedMachine<Go, Go, long, long[]>
     {
         private long[] _sold = new long[500];
 
