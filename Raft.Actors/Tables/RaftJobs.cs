@@ -10,8 +10,8 @@ public static class RaftJobs
     private static readonly TimeSpan LastPoll = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Starts a job in each shard of a set, one after the other, and returns the jobs in that order. The command needs
-    /// no key. If one start fails, the call throws, and the jobs of the earlier shards go on.
+    /// Starts a job in each shard of a set, one after the other, and returns the jobs in that order. The key of the
+    /// command must be empty. If one start fails, the call throws, and the jobs of the earlier shards go on.
     /// </summary>
     /// <exception cref="CommandFailedException">The handler threw.</exception>
     /// <exception cref="RaftRequestException">A start was refused, or its outcome is unknown.</exception>

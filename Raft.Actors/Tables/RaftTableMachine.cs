@@ -84,7 +84,9 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// It visits rows in the order of their keys: each that stays in the range exactly once, and no row twice. It goes
     /// on after elections, restarts and releases. If a row fails, it waits there as a problem, and tries again.
     /// </remarks>
-    /// <param name="range">Returns a range of a table or of one of its indexes. It runs once, at the start.</param>
+    /// <param name="range">
+    /// Returns a range of a table or of one of its indexes. Each step calls it again, so it cannot read rows.
+    /// </param>
     /// <param name="step">Gets the command, a key and its row, and can do all that a command's handler can.</param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>
     protected void Job<TJob, TBound, TKey, TRow>(
@@ -98,7 +100,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
         _release.Jobs[TypeNames.KeyOf(typeof(TJob))] = new(
             job => (range((TJob)job) as TableRange<TBound, RaftItem<TKey, TRow>>)?.Scan
                 ?? throw new InvalidOperationException($"The range of {typeof(TJob).Name} must be one of a table"),
-            (job, key, row) => step((TJob)job, (TKey)key, (TRow)row), step.Method, typeof(TRow));
+            (job, key, row) => step((TJob)job, (TKey)key, (TRow)row), step.Method);
     }
 
     /// <summary>Starts a job from the handler of another command. If that command fails, there is no job.</summary>

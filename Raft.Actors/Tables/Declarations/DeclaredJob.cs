@@ -6,17 +6,23 @@ namespace Raft.Actors.Machines;
 /// <param name="Range">Gets the command, and returns the rows to visit.</param>
 /// <param name="Step">Gets the command, the key and the row.</param>
 /// <param name="Code">The user's method behind that.</param>
-/// <param name="RowType">The rows that the step takes.</param>
-internal sealed record DeclaredJob(
-    Func<object, TableScan> Range, Action<object, object, object> Step, MethodInfo Code, Type RowType)
+internal sealed record DeclaredJob(Func<object, TableScan> Range, Action<object, object, object> Step, MethodInfo Code)
 {
-    /// <summary>A job that has begun stays with its table, whatever range this release would give it.</summary>
-    public bool Fits(TableAccess table) => table.RowType == RowType;
-
-    /// <summary>The function can only read.</summary>
+    /// <summary>
+    /// Each step calls the function again, so that the range and the step always come from one release. It cannot read
+    /// rows, or the range would move with them.
+    /// </summary>
     public TableScan RangeIn(TableRelease release, TableTransaction tables, object command)
     {
         using var scope = new TableScope(release.Handlers, tables, PendingWork.Empty, null);
-        return Range(command);
+        tables.IsBounding = true;
+        try
+        {
+            return Range(command);
+        }
+        finally
+        {
+            tables.IsBounding = false;
+        }
     }
 }

@@ -60,7 +60,11 @@ internal sealed class TableAccess(
     public RowConverter? ConverterIn(TableTransaction tables) =>
         FormIn(tables.Catalog) == TableForm.Converted && !IsHiddenIn(tables) ? Converter : null;
 
-    public long Count() => Current.SizeOf(BoundIn(Current).Stored).Rows;
+    public long Count()
+    {
+        Current.CheckMayRead();
+        return Current.SizeOf(BoundIn(Current).Stored).Rows;
+    }
 
     public bool Contains(object key) => Look(Current, key).Old is not null;
 
@@ -132,21 +136,13 @@ internal sealed class TableAccess(
 
     /// <param name="property">The properties of an index, or none for the order of the keys.</param>
     /// <param name="kind">Whether they are of the key, or that of an index of words.</param>
-    public TableScan Seek(LambdaExpression[] property, IndexKind kind = IndexKind.Plain) =>
-        Seek(property.Length == 0 ? null : indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
-            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property)));
-
-    /// <param name="order">See <see cref="TableIndex.Order"/>; empty for the order of the keys.</param>
-    public TableScan Seek(string order) => Seek(order.Length == 0
-        ? null
-        : indexes.Values.Select(one => one.Index).FirstOrDefault(index => index.Order == order)
-            ?? throw StoredJson.Unknown($"the index {order}"));
-
-    private TableScan Seek(TableIndex? wanted)
+    public TableScan Seek(LambdaExpression[] property, IndexKind kind = IndexKind.Plain)
     {
         var (tables, table) = (Current, BoundIn(Current));
-        if (wanted is null)
+        if (property.Length == 0)
             return new(this, tables, null, tables.Rows.Changes.Copy());
+        var wanted = indexes.GetValueOrDefault(IndexedMembers.NameOf(property, kind)).Index
+            ?? throw new ArgumentException(IndexedMembers.Missing("table", rowType, property, kind), nameof(property));
         ConverterIn(tables)?.Indexes.CheckSearch(tables, wanted);
 
         // An index that becomes unique is built anew, and the old one has the same order.
@@ -156,7 +152,8 @@ internal sealed class TableAccess(
             ? new(this, tables, index, tables.Rows.Changes.Copy())
             : throw tables.Fail(TableFailure.NotNow(build.IsStuck
                 ? $"the index {index.Name} could not be built: see raft status"
-                : $"the index {index.Name} is being built: {build.RowsDone} of {Count()} rows are done"));
+                : $"the index {index.Name} is being built: {build.RowsDone} of {tables.SizeOf(table.Stored).Rows} rows "
+                    + "are done"));
     }
 
     /// <summary>The <see cref="KeyBytes"/> of a bound.</summary>

@@ -67,47 +67,6 @@ internal sealed record TableScan
 
     private string Order => _index?.Order ?? "";
 
-    /// <summary>The last migration that has given its bounds or its table's keys another meaning, or 0.</summary>
-    public int Version => Math.Max(
-        _tables.Catalog.MigrationOf(_table.Name, list: ""), _tables.Catalog.MigrationOf(_table.Name, Order));
-
-    /// <summary>Reads what <see cref="Write"/> has returned.</summary>
-    public static TableScan Read(TableAccess table, ReadOnlyMemory<byte> bytes)
-    {
-        var from = new CompactReader(bytes);
-        var all = table.Seek(from.Text());
-        return all with
-        {
-            MayRepeat = from.Flag(),
-            HasOneValue = from.Flag(),
-            List = Bound(),
-            Low = Bound(),
-            High = Bound(),
-            Gaps = [.. Enumerable.Range(0, (int)from.Number()).Select(_ => (Bound(), Bound()))],
-            Words = [.. Enumerable.Range(0, (int)from.Number()).Select(_ => Bound())],
-        };
-
-        byte[] Bound() => from.Flag() ? [.. all._id, .. from.Blob().Span] : all.High;
-    }
-
-    /// <summary>The bounds that a job stores. Like a token they have no id, so they survive a rebuild.</summary>
-    public ReadOnlyMemory<byte> Write()
-    {
-        var to = new CompactWriter().Text(Order).Flag(MayRepeat).Flag(HasOneValue);
-        Bounds([List, Low, High]);
-        to.Number(Gaps.Length);
-        Bounds(Gaps.SelectMany(gap => new[] { gap.Low, gap.High }));
-        to.Number(Words.Length);
-        Bounds(Words);
-        return to.Written;
-
-        void Bounds(IEnumerable<byte[]> bounds)
-        {
-            foreach (var bound in bounds)
-                _ = bound.AsSpan().StartsWith(_id) ? to.Flag(true).Blob(bound.AsSpan(_id.Length)) : to.Flag(false);
-        }
-    }
-
     public TableScan Narrow(RangeBound bound)
     {
         if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
@@ -187,6 +146,7 @@ internal sealed record TableScan
     public long? StoredCount()
     {
         CheckHandler();
+        _tables.CheckMayRead();
         return _index is null && Gaps.IsEmpty && Compare(Low, _id) == 0 && Compare(High, KeyBytes.After(_id)) == 0
             ? _tables.SizeOf(_table.BoundIn(_tables).Stored, _asOf).Rows
             : null;
@@ -298,6 +258,8 @@ internal sealed record TableScan
         var words = all.ConvertAll(word => new CompactWriter().Raw(_id).TextKey(word).Written.ToArray());
         if (words is not [.., var last] || Compare(Low, High) >= 0)
             return this with { Low = High };
+        if (endsOpen && MayRepeat && List.Length > _id.Length)
+            throw new InvalidOperationException("A search can have only one word with an open end");
         if (!endsOpen && List.Length > _id.Length)
             return this with { Words = [.. Words, .. words] };
 

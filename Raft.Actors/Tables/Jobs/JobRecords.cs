@@ -3,14 +3,9 @@ using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>What a job that visits rows keeps while it runs.</summary>
-/// <param name="Command">Its stored command.</param>
-/// <param name="Range">See <see cref="TableScan.Write"/>.</param>
-internal readonly record struct JobTask(ReadOnlyMemory<byte> Command, ReadOnlyMemory<byte> Range);
-
 /// <summary>
 /// Begins and ends the jobs of an application. A running one is a <see cref="TableJob"/> like any background work. Each
-/// also has a row of its own, which holds its task while it runs, and its outcome afterwards.
+/// also has a row of its own, which holds its command while it runs, and its outcome afterwards.
 /// </summary>
 internal sealed class JobRecords(TableTransaction tables)
 {
@@ -28,10 +23,10 @@ internal sealed class JobRecords(TableTransaction tables)
     /// <summary>Starts a job, which the present command takes back if it fails.</summary>
     /// <param name="job">The job without its order.</param>
     /// <param name="name">See <see cref="JobOrder.Name"/>.</param>
-    /// <param name="task">That of a job that visits rows; or nothing.</param>
+    /// <param name="command">The stored command of a job that visits rows; or nothing.</param>
     /// <param name="position">The position of the present entry. Positions never repeat, even after a restore.</param>
     /// <param name="shard">The group's place in its set, or null.</param>
-    public TableJob Start(TableJob job, string name, JobTask task, long position, ShardPlace? shard)
+    public TableJob Start(TableJob job, string name, ReadOnlyMemory<byte> command, long position, ShardPlace? shard)
     {
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
@@ -43,7 +38,7 @@ internal sealed class JobRecords(TableTransaction tables)
         var least = Math.Max(position, last.Id + 1);
         var id = least + ((index + count - (least % count)) % count);
         job = job with { Order = new(id, name, tables.CommandName) };
-        Put(new(id, last.Ordinal + 1, RaftJobState.Running, 0, task));
+        Put(new(id, last.Ordinal + 1, RaftJobState.Running, 0, command));
         tables.SetJobs([.. tables.Jobs, job]);
 
         // Each start forgets more than one, so those that ran for long go too.
@@ -59,7 +54,7 @@ internal sealed class JobRecords(TableTransaction tables)
     public RaftJob End(TableJob job, RaftJobState state)
     {
         var order = job.Order!;
-        Put(Find(order.Id)!.Value with { State = state, RowsDone = job.RowsDone, Task = default });
+        Put(Find(order.Id)!.Value with { State = state, RowsDone = job.RowsDone, Command = default });
         tables.SetJob(job, tables.Rows.WithPrefix(TableHead.Entries, MarksOf(order)).Any()
             ? new(JobKind.EraseIndex, FirstIdOfMarks | order.Id, $"the notes of job {order.Id}")
             : null);
@@ -77,7 +72,7 @@ internal sealed class JobRecords(TableTransaction tables)
         : Find(id) is { } ended ? new(id, ended.State, ended.RowsDone)
         : null;
 
-    public JobTask TaskOf(JobOrder order) => Find(order.Id)!.Value.Task;
+    public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Value.Command;
 
     private static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
 
@@ -98,16 +93,16 @@ internal sealed class JobRecords(TableTransaction tables)
 
     private void Put(Record job) => tables.Rows.Put(KeyOf(job.Id).With(
         new CompactWriter().Number(job.Id).Number(job.Ordinal).Byte((byte)job.State).Number(job.RowsDone)
-            .Blob(job.Task.Command.Span).Blob(job.Task.Range.Span).Written));
+            .Blob(job.Command.Span).Written));
 
     /// <summary>The row of a job. Its ordinal counts the jobs of the group.</summary>
-    private readonly record struct Record(long Id, long Ordinal, RaftJobState State, long RowsDone, JobTask Task)
+    private readonly record struct Record(
+        long Id, long Ordinal, RaftJobState State, long RowsDone, ReadOnlyMemory<byte> Command)
     {
         public static Record Of(Row row)
         {
             var from = new CompactReader(row.Value);
-            return new(
-                from.Number(), from.Number(), (RaftJobState)from.Byte(), from.Number(), new(from.Blob(), from.Blob()));
+            return new(from.Number(), from.Number(), (RaftJobState)from.Byte(), from.Number(), from.Blob());
         }
     }
 }

@@ -11,15 +11,13 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
 
     private TableTransaction Tables => _scope.Tables;
 
-    /// <summary>The bounds of the range are fixed here, because the rows from which they come may change.</summary>
+    /// <summary>The range is computed once here, so that a wrong command fails and leaves no failing job.</summary>
     public RaftJob Visit(IRaftJob command)
     {
         var (stored, name) = (release.Handlers.WriteCommand(command), TypeNames.KeyOf(command.GetType()));
         var declared = release.Jobs.GetValueOrDefault(name) ?? throw new InvalidOperationException(
             $"{command.GetType().Name} has an ordinary handler. Register it with Job, and not with Command");
-        var range = declared.RangeIn(release, Tables, command);
-        return Start(new(JobKind.Visit, Id: 0, range.Table.Name, range.Version), name, new(stored, range.Write()))
-            .Shown;
+        return Start(JobOf(JobKind.Visit, declared.RangeIn(release, Tables, command).Table), name, stored).Shown;
     }
 
     /// <summary>A row has at most one removal, and that of a missing row is done at once.</summary>
@@ -31,11 +29,13 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
             return running.Shown;
         if (row is not null)
             new RemovalWalk(release, Tables, new(table, row)).CheckStart();
-        var version = Tables.Catalog.MigrationOf(table.Name, list: "");
-        var job = Start(new(JobKind.Remove, Id: 0, table.Name, version) { End = bytes }, JobOrder.Removal, default);
+        var job = Start(JobOf(JobKind.Remove, table) with { End = bytes }, JobOrder.Removal, default);
         return row is null ? new JobRecords(Tables).End(job, RaftJobState.Done) : job.Shown;
     }
 
-    private TableJob Start(TableJob job, string name, JobTask task) =>
-        new JobRecords(Tables).Start(job, name, task, _scope.Context.Index, shard);
+    private TableJob JobOf(JobKind kind, TableAccess table) =>
+        new(kind, Id: 0, table.Name, Tables.Catalog.MigrationOf(table.Name, list: ""));
+
+    private TableJob Start(TableJob job, string name, ReadOnlyMemory<byte> command) =>
+        new JobRecords(Tables).Start(job, name, command, _scope.Context.Index, shard);
 }

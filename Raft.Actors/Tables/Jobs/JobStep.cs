@@ -29,8 +29,9 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     /// <exception cref="CommandFailedException">The job cannot take a step now.</exception>
     public JobPlan PlanOf(TableJob job)
     {
-        if (tables.Catalog.MigrationOf(job.Subject, list: "") > job.Version)
-            throw Outdated($"given {job.Subject} other keys");
+        if (tables.Catalog.MigrationOf(job.Subject, list: "") != job.Version)
+            throw new CommandFailedException(
+                $"a migration has given {job.Subject} other keys since it began. Cancel it, and start another");
         var table = release.TableOf(job.Subject) ?? throw StoredJson.Unknown($"the table {job.Subject}");
         (tables.CommandName, tables.Stepping) = (job.Order!.Command, job);
         if (job.Kind == JobKind.Remove)
@@ -38,14 +39,11 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
 
         var declared = release.Jobs.GetValueOrDefault(job.Order.Name)
             ?? throw StoredJson.Unknown($"the job '{job.Order.Name}'");
-        var task = new JobRecords(tables).TaskOf(job.Order);
-        var (_, read) = release.Handlers.ReadCommand(task.Command);
+        var (_, read) = release.Handlers.ReadCommand(new JobRecords(tables).CommandOf(job.Order));
         var command = read.Value ?? throw TableFailure.NeedsUpgrade(read.Problem);
-        if (!declared.Fits(table))
-            throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has it for other rows");
-        var range = TableScan.Read(table, task.Range);
-        if (range.Version > job.Version)
-            throw Outdated("changed the index of its range");
+        var range = declared.RangeIn(release, tables, command);
+        if (range.Table != table)
+            throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has {range.Table.Name}");
         tables.HandlerCode = declared.Code;
         return new VisitedRows(tables, range, job).Plan(row =>
         {
@@ -55,9 +53,6 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     }
 
     public void Dispose() => _scope.Dispose();
-
-    private static CommandFailedException Outdated(string change) =>
-        new($"a migration has {change} since it began. Cancel it, and start another");
 
     private JobPlan PlanOfRemoval(TableJob job, TableAccess table)
     {

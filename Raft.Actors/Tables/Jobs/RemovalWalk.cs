@@ -13,11 +13,8 @@ namespace Raft.Actors.Machines;
 /// <param name="root">The row to remove.</param>
 internal sealed class RemovalWalk(TableRelease release, TableTransaction tables, RemovalWalk.Node root)
 {
-    /// <summary>The job looks at any further ones.</summary>
-    private const int HoldersCheckedAtStart = 100;
-
     /// <summary>Each step reads the way down to its first row again, and must have time left for that row.</summary>
-    private const int MaxOpen = TableLimits.ReadRows / 2;
+    private const double MaxShare = 0.5;
 
     /// <summary>The rows that the walk has reached and not given out, and the place of each in that list.</summary>
     private readonly List<Node> _open = [];
@@ -26,8 +23,9 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     /// <summary>The row that <see cref="Rows"/> has given last, and the others of its cycle.</summary>
     public List<Node> Due { get; private set; } = [];
 
+    /// <summary>Looks at as many rows as a command has time for. The job looks at any further ones.</summary>
     /// <exception cref="CommandFailedException">A row that would stay refers to the root.</exception>
-    public void CheckStart() => _ = HoldersOf(root).Take(HoldersCheckedAtStart).Count();
+    public void CheckStart() => _ = HoldersOf(root).TakeWhile(_ => tables.UsedShare < MaxShare).Count();
 
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
     public IEnumerable<Row> Rows()
@@ -60,10 +58,10 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
 
     private Level Enter(Node node)
     {
-        if (_open.Count == MaxOpen)
+        if (tables.UsedShare > MaxShare)
             throw tables.Fail(new(
-                $"more than {MaxOpen} rows form a chain or a cycle. Start the removal of {node.Table.Name} "
-                + $"{TableRow.Of(node.Row).KeyText}, which lies that deep, or change its reference"));
+                $"more than {_open.Count} rows form a chain or a cycle. Change the reference of {node.Table.Name} "
+                + $"{TableRow.Of(node.Row).KeyText}, which lies that deep, or remove that row first"));
         var children = release.References.To(node.Table).Where(reference => reference.Cascades)
             .SelectMany(reference => ChildrenOf(node, reference));
         var place = _places[node.Row] = _open.Count;

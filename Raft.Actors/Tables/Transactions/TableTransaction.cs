@@ -206,9 +206,21 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>How many more entries the handler may pass.</summary>
     public long PassesLeft => IsInBackground ? long.MaxValue / 2 : Math.Max(0, TableLimits.PassedEntries - _passed);
 
+    /// <summary>Whether the function that returns a job's range is running.</summary>
+    public bool IsBounding { get; set; }
+
+    public void CheckMayRead()
+    {
+        if (IsBounding)
+            throw new InvalidOperationException(
+                "The range of a job cannot read rows, because they may change while it runs. Read them in a command "
+                + "that calls StartJob, and put the values into the job's record");
+    }
+
     /// <summary>Counts a row that a handler reads, or a search that has found none.</summary>
     public Row? Charge(Row? row)
     {
+        CheckMayRead();
         (_readRows, _readBytes) = (_readRows + 1, _readBytes + (row?.Value.Length ?? 0));
 
         // A migration that splits a row sets one for each of its items. The size of its result limits that.
@@ -223,6 +235,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Counts the entries that a handler passes without their rows.</summary>
     public void Passes(long entries)
     {
+        CheckMayRead();
         if ((_passed += entries) > TableLimits.PassedEntries && !IsInBackground)
             throw Fail(CommandFailedException.TooLarge(
                 $"the handler counts or skips more than {TableLimits.PassedEntries} entries. Narrow the range, or "

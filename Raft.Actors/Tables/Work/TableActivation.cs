@@ -80,18 +80,22 @@ internal sealed class TableActivation(TableRelease release, TableTransaction tab
         return $"version {version} is activated";
     }
 
-    /// <summary>A job that went on without a value of its command would change other rows than it was told to.</summary>
+    /// <summary>
+    /// A job that went on without a value of its command, or in a later table of the same name, would change other rows
+    /// than it was told to.
+    /// </summary>
     private void RefuseRunningJobs()
     {
-        foreach (var order in tables.Jobs.Where(job => job.Kind == JobKind.Visit).Select(job => job.Order!))
-        {
-            var command = TableSchema.NameOf(MessageKind.Command, order.Name);
-            if (_steps.FirstOrDefault(step => step.Kind == StepKind.Drop && TableCatalog.IsWithin(step.Path, command))
-                is { } drop)
-                throw new CommandFailedException(FormattableString.Invariant(
-                    $"'{drop.Path}' cannot be dropped before the job {order.Id} has ended. Let a release that has it ")
-                    + "finish the job, or end that with raft tables --cancel-job");
-        }
+        var needed = from job in tables.Jobs
+                     where job.Order is not null
+                     from step in _steps
+                     where step.Kind == StepKind.Drop && (step.Path == job.Subject
+                         || TableCatalog.IsWithin(step.Path, TableSchema.NameOf(MessageKind.Command, job.Order!.Name)))
+                     select FormattableString.Invariant(
+                         $"'{step.Path}' cannot be dropped before the job {job.Order!.Id} has ended");
+        if (needed.FirstOrDefault() is { } refusal)
+            throw new CommandFailedException(
+                $"{refusal}. Let a release that has it finish the job, or end that with raft tables --cancel-job");
     }
 
     /// <summary>No release could ever run a timer or an effect whose type is dropped.</summary>

@@ -50,6 +50,8 @@ public sealed class IndexKindSpecs : TableBench
         Assert.Equal([30], Keys(() => Words().At("évén").StartingWith("3")));
         Assert.Equal([30], Keys(() => Words().StartingWith("3").At("évén")));
         Assert.Empty(Keys(() => Words().At("?")));
+        var twoOpen = Record.Exception(() => Keys(() => Words().StartingWith("e").StartingWith("p")));
+        Assert.Contains("only one word", twoOpen.ToString());
 
         RaftRange<string, RaftItem<int, Post>> Words() => posts.SeekWords(post => post.Title);
     }

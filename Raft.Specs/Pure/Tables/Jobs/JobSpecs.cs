@@ -105,15 +105,51 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
-    public void The_bounds_of_a_job_are_those_of_its_start()
+    public void The_range_of_a_job_cannot_depend_on_rows()
     {
-        Deploy<Item>((release, items) => (release, _items = items).release.Visits(
-            (Raise job) => items.Seek(item => item.Rank).At(items[job.Below].Rank),
-            (_, key, _) => items.Set(key, new(7))));
-        Load(_items, 10, key => new(key % 2));
+        Func<int>[] reads = [() => _items[1].Rank, () => (int)_items.Count, () => _items.Seek().Keys.First()];
+        foreach (var read in reads)
+        {
+            Deploy<Item>((release, items) =>
+            {
+                _items = items;
+                release.Visits((Raise _) => items.Seek(item => item.Rank).At(read()), (_, _, _) => { });
+            });
+            Load(_items, 2, key => new(key));
 
-        Assert.Equal((RaftJobState.Done, 5), Finish(Send(new Raise(Below: 1))));
-        Assert.Equal("7 0 7 0 7 0 7 0 7 0", Ranks());
+            Assert.Contains("cannot read rows", Record.Exception(() => Send(new Raise(Below: 1))).ToString());
+        }
+    }
+
+    [Fact]
+    public void The_range_and_the_step_of_a_job_come_from_one_release()
+    {
+        Deploy<Item>((release, items) =>
+        {
+            _items = items;
+            release.Visits(
+                (Raise _) => items.Seek(), (job, key, item) => _ = item.Rank < job.Below && items.Remove(key));
+        });
+        Load(_items, 10, key => new(key % 2));
+        var job = Send(new Raise(Below: 1));
+        Step();
+
+        DeployRaise((_, key, _) => _items.Remove(key));
+
+        Assert.Equal(RaftJobState.Done, Finish(job).State);
+        Assert.Equal("1 1 1 1 1", Ranks());
+    }
+
+    [Fact]
+    public void A_table_cannot_be_dropped_before_its_job_has_ended()
+    {
+        RaftTable<int, string> users = null!;
+        DeployRaise(more: release => users = release.Has<int, string>("users"));
+        Load(users, 1, _ => "");
+        var job = Start(() => Machine.Removes(users, 1));
+        DeployRaise(more: release => release.Drops("users"));
+
+        Assert.Contains($"before the job {job.Id} has ended", Fails(() => Activate(2)));
     }
 
     [Fact]

@@ -65,9 +65,9 @@ public sealed class RemovalJobSpecs : JobBench
         var job = Start(() => Machine.Removes(_nodes, 1));
 
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
-        Assert.Contains("Start the removal of items 5001", Assert.Single(Engine.Symptoms).Detail);
-        Do(() => _nodes.Remove(5001));
-        Assert.Equal((RaftJobState.Done, 5000), Finish(job));
+        Assert.Contains("Change the reference of items 5002", Assert.Single(Engine.Symptoms).Detail);
+        Do(() => _nodes.Remove(5002));
+        Assert.Equal((RaftJobState.Done, 5001), Finish(job));
     }
 
     [Fact]
