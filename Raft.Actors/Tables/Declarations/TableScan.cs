@@ -146,7 +146,6 @@ internal sealed record TableScan
     public long? StoredCount()
     {
         CheckHandler();
-        _tables.CheckMayRead();
         return _index is null && Gaps.IsEmpty && Compare(Low, _id) == 0 && Compare(High, KeyBytes.After(_id)) == 0
             ? _tables.SizeOf(_table.BoundIn(_tables).Stored, _asOf).Rows
             : null;
@@ -357,5 +356,6 @@ internal sealed record TableScan
     {
         if (_table.Current != _tables)
             throw new InvalidOperationException($"This range of {_table.Name} belongs to a handler that has ended");
+        _tables.CheckMayRead();
     }
 }

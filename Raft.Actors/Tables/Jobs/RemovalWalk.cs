@@ -14,7 +14,10 @@ namespace Raft.Actors.Machines;
 internal sealed class RemovalWalk(TableRelease release, TableTransaction tables, RemovalWalk.Node root)
 {
     /// <summary>Each step reads the way down to its first row again, and must have time left for that row.</summary>
-    private const double MaxShare = 0.5;
+    private const double MaxShare = 0.7;
+
+    /// <summary>A start looks at so many, whatever its command has read before.</summary>
+    private const int LeastHolders = 100;
 
     /// <summary>The rows that the walk has reached and not given out, and the place of each in that list.</summary>
     private readonly List<Node> _open = [];
@@ -25,7 +28,8 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
 
     /// <summary>Looks at as many rows as a command has time for. The job looks at any further ones.</summary>
     /// <exception cref="CommandFailedException">A row that would stay refers to the root.</exception>
-    public void CheckStart() => _ = HoldersOf(root).TakeWhile(_ => tables.UsedShare < MaxShare).Count();
+    public void CheckStart() =>
+        _ = HoldersOf(root).TakeWhile((_, at) => at < LeastHolders || tables.UsedShare < MaxShare).Count();
 
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
     public IEnumerable<Row> Rows()

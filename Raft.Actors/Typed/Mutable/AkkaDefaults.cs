@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Reflection;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -7,7 +6,7 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// What the members of a machine's types get if Akka's JSON lacks them. It lacks those that were added later, and each
-/// zero, false or null. So a default of zero has a meaning for stored data also without <see cref="SinceAttribute"/>.
+/// zero, false or null. Nothing says for sure which were added later, so each constant default counts.
 /// </summary>
 internal static class AkkaDefaults
 {
@@ -60,24 +59,21 @@ internal static class AkkaDefaults
             var argument = record.CreatorParameters.GetClosestMatchProperty(member.PropertyName!);
             if (argument is null && (empty is null || !member.Writable))
                 continue;
-            var (value, zero) = (ValueIn(empty), JsonContracts.ZeroOf(member.PropertyType!));
-            var (isAdded, isConstant) = (Has<SinceAttribute>(), ValueComparer.AreIdentical(value, ValueIn(other)));
+            var value = ValueIn(empty);
             yield return ($"{type}.{member.PropertyName}", new(
                 $"{TypeNames.Show(type)}.{member.PropertyName}", value, JsonConvert.SerializeObject(value),
                 json => Read(json, member.PropertyType!))
             {
-                IsUsed = Equals(value, zero) || (isConstant && (isAdded || Has<DefaultValueAttribute>())),
-                NeedsSinceIfNew = isConstant && !isAdded && value is not null && !value.Equals(zero)
-                    && StorableTypes.IsAtom(value.GetType()),
+                IsUsed = ValueComparer.AreIdentical(value, ValueIn(other)) && !MayBeToday(value),
             });
-
-            bool Has<TAttribute>() => new[] { member, argument }.Any(one =>
-                one?.AttributeProvider?.GetAttributes(typeof(TAttribute), inherit: true) is [_, ..]);
 
             object? ValueIn(object? created) =>
                 argument is null ? member.ValueProvider!.GetValue(created!) : ValueOf(argument);
         }
     }
+
+    private static bool MayBeToday(object? value) => value is DateTime or DateOnly or DateTimeOffset
+        && !value.Equals(JsonContracts.ZeroOf(value.GetType()));
 
     /// <summary>An object that is read from no members, or null if its constructor refuses that.</summary>
     private static object? Empty(JsonObjectContract record)

@@ -12,9 +12,6 @@ internal sealed record MemberDefault(string Name, object? Value, string Json, Fu
     /// <summary>Whether data can lack the member, so that a later release must keep this default.</summary>
     public bool IsUsed { get; init; } = true;
 
-    /// <summary>Whether it would give older data a value that no later release knows it must keep.</summary>
-    public bool NeedsSinceIfNew { get; init; }
-
     /// <summary>The JSON of one value can vary: its type gets or loses a member, or a converter adds a nonce.</summary>
     public bool IsEditOf(string first) => Json != first && (first == Null || Json == Null
         || (Read(first) is { } value

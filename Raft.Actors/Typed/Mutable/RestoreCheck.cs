@@ -64,7 +64,8 @@ internal static class RestoreCheck
     /// <summary>Whether it is a collection of .NET that can change, or derives from one.</summary>
     private static bool IsMutableCollection(Type type) => Changeable.GetOrAdd(type, static one => !one.IsValueType
         && (OwnsItsItems(one)
-            ? one.Namespace is not (null or "System.Collections.Immutable" or "System.Collections.Frozen")
+            ? one.Name == "Builder"
+                || one.Namespace is not (null or "System.Collections.Immutable" or "System.Collections.Frozen")
             : one.BaseType is { } parent && IsMutableCollection(parent)));
 
     /// <summary>The collections of .NET that wrap no other, and the constant ones that the compiler writes.</summary>

@@ -38,31 +38,21 @@ internal sealed class SinceDefaults : IDescribedTypes
         return defaults._byStoredPath.Count == 0 ? null : defaults;
     }
 
-    /// <summary>A default that no data uses is empty, and only says that its member exists.</summary>
-    public byte[]? DescribeTypes() => _byStoredPath
-        .Aggregate(
-            new CompactWriter().Byte(Format),
-            (to, one) => to.Text(one.Key).Text(one.Value.IsUsed ? one.Value.Json : ""))
+    public byte[]? DescribeTypes() => _byStoredPath.Where(one => one.Value.IsUsed)
+        .Aggregate(new CompactWriter().Byte(Format), (to, one) => to.Text(one.Key).Text(one.Value.Json))
         .Written is { Length: <= MostBytes } written ? written.ToArray() : null;
 
     public ITypeChanges? ChangesSince(byte[] description)
     {
-        var (from, stored) = (new CompactReader(description), new HashSet<string>());
+        var from = new CompactReader(description);
         for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
         {
             var (path, first) = (from.Text(), from.Text());
-            stored.Add(path);
-            if (first.Length > 0 && _byStoredPath.TryGetValue(path, out var own) && own.IsEditOf(first))
+            if (_byStoredPath.TryGetValue(path, out var own) && own.IsEditOf(first))
                 return new Edit($"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}");
         }
 
-        var types = stored.Select(TypeIn).ToHashSet();
-        return _byStoredPath
-            .Where(one => one.Value.NeedsSinceIfNew && !stored.Contains(one.Key) && types.Contains(TypeIn(one.Key)))
-            .Select(one => new Edit($"{one.Value.Name} is new and has a default, so it needs [Since(2)]"))
-            .FirstOrDefault();
-
-        static string TypeIn(string path) => path[..Math.Max(0, path.LastIndexOf('.'))];
+        return null;
 
         static string Short(string json) => json.Length > LongestValue ? $"{json[..LongestValue]}…" : json;
     }

@@ -24,16 +24,15 @@ public sealed class AkkaDefaultSpecs : TestKit
     }
 
     [Fact]
-    public void A_default_that_is_always_stored_can_be_edited_and_a_member_can_be_added() =>
-        Assert.Null(EditsOf<Plain.Rev2, Plain.Rev4>());
+    public void Nor_can_any_other_because_its_member_may_have_been_added_without_a_mark() =>
+        Assert.Contains("Count was 1, and is now 2", EditsOf<Plain.Rev2, Plain.Rev4>());
 
     [Fact]
     public void A_value_that_an_attribute_makes_Akka_leave_out_cannot_be_edited() =>
         Assert.Contains("Vat was 19, and is now 21", EditsOf<Marked.Rev1, Marked.Rev2>());
 
     [Fact]
-    public void A_new_member_with_a_default_needs_its_mark() =>
-        Assert.Contains("Vat is new and has a default, so it needs [Since(2)]", EditsOf<Plain.Rev1, Plain.Rev5>());
+    public void A_member_can_be_added() => Assert.Null(EditsOf<Plain.Rev1, Plain.Rev5>());
 
     [Fact]
     public void Two_forms_of_a_generic_type_have_their_own_defaults()

@@ -109,10 +109,11 @@ public sealed class CaptureSpecs
     {
         var (balances, sold) = (new Balances { [1] = 1 }, new long[1]);
         IReadOnlyList<long> constant = [1, 2];
+        var builder = System.Collections.Immutable.ImmutableArray.CreateBuilder<long>();
         Func<object>[] shallow =
         [
             () => balances, () => balances.Values, () => sold.Select(one => one), () => new ArraySegment<long>(sold),
-            () => Enumerable.Range(0, 1).Select(at => sold[at]), () => new Shelf(sold),
+            () => Enumerable.Range(0, 1).Select(at => sold[at]), () => new Shelf(sold), () => builder,
         ];
         Func<object>[] deep = [() => new Balances { [1] = 1 }, () => new Shelf([.. sold]), () => constant];
 

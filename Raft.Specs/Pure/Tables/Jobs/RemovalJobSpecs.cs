@@ -60,14 +60,14 @@ public sealed class RemovalJobSpecs : JobBench
     public void A_chain_that_is_too_long_names_a_row_whose_removal_lets_the_job_go_on()
     {
         Engine.RowsOfAChore = 5000;
-        foreach (var keys in Enumerable.Range(1, 5010).Chunk(2000))
+        foreach (var keys in Enumerable.Range(1, 7010).Chunk(2000))
             Do(() => Array.ForEach(keys, key => _nodes.Set(key, new(key == 1 ? null : key - 1))));
         var job = Start(() => Machine.Removes(_nodes, 1));
 
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
-        Assert.Contains("Change the reference of items 5002", Assert.Single(Engine.Symptoms).Detail);
-        Do(() => _nodes.Remove(5002));
-        Assert.Equal((RaftJobState.Done, 5001), Finish(job));
+        Assert.Contains("Change the reference of items 7002", Assert.Single(Engine.Symptoms).Detail);
+        Do(() => _nodes.Remove(7002));
+        Assert.Equal((RaftJobState.Done, 7001), Finish(job));
     }
 
     [Fact]
