@@ -20,9 +20,9 @@ internal static class KeptIndexes
         where !migrations.Exists(other => other.Converter is null && other.Version > migration.Version)
         from own in migration.Targets[0].Indexes.Select(one => one.Index).Except(migration.Converter!.Indexes.Waiting)
         from stored in tables.Catalog.Indexes
-
-        // A build or a check has its place in the old table.
-        where AreAlike(stored, own) && !tables.Jobs.Any(job => job.Id == stored.Id)
+        where AreAlike(stored, own)
+            // A build or a check has its place in the old table.
+            && !tables.Jobs.Any(job => job.Id == stored.Id)
         select stored;
 
     /// <summary>A kept index in which the two forms of a row have different entries, or null.</summary>
