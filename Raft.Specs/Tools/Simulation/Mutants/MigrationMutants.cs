@@ -40,7 +40,7 @@ internal static class MigrationMutants
         new("migrations: an index is kept without a proof", nameof(TableChore),
             "_copy is { HasChangedKeptIndex: true }", "_copy is not null && clockMs < 0") { Spec = Kept },
         new("migrations: an index that is being built is kept", nameof(KeptIndexes),
-            "&& tables.BuildOf(stored) is null", "") { Spec = Kept },
+            "&& !tables.Jobs.Any(job => job.Id == stored.Id)", "") { Spec = Kept },
         new("migrations: an index that is built again stays kept", nameof(MigrationCopy),
             "&& tables.Catalog.Indexes.Count(job.Place!.Keeps) == job.Place.Kept.Length", "") { Spec = Kept },
         new("erasures: a range leaves out its last row", nameof(TableChore),
