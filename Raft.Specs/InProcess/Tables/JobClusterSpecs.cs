@@ -19,7 +19,7 @@ public sealed class JobClusterSpecs
         var client = cluster.Nodes.First(node => node != leader).Group().Client;
         cluster.Wait(client.Hold(Ward.Limit));
 
-        var renamed = cluster.Start(() => Forum.Rename(client.For<Forum>()));
+        var renamed = cluster.Start(() => ForumCalls.Rename(client.For<Forum>()));
         cluster.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal(Rows, Tagged(cluster, "dotnet"));
         cluster.Crash(leader);

@@ -20,7 +20,10 @@ public sealed class Forum : RaftTableMachine
             (job, id, post) => posts.Set(id, post with { Tags = post.Tags.Remove(job.From).Add(job.To) }));
         Command((DeletePost delete) => StartRemoval(posts, delete.Post));
     }
+}
 
+internal static class ForumCalls
+{
     public static async Task<long> Rename(IRaftClient<Forum> forum)
     {
         var job = await forum.Send(new RenameTag("dotnet", "net"));
