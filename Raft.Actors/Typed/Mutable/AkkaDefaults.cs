@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -6,7 +7,8 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// What the members of a machine's types get if Akka's JSON lacks them. It lacks those that were added later, and each
-/// zero, false or null. Nothing says for sure which were added later, so each constant default counts.
+/// zero, false or null. A parameter's default is a constant. An initializer may read a clock, so it counts only if it
+/// gives zero, or if its member is marked.
 /// </summary>
 internal static class AkkaDefaults
 {
@@ -64,7 +66,8 @@ internal static class AkkaDefaults
                 $"{TypeNames.Show(type)}.{member.PropertyName}", value, JsonConvert.SerializeObject(value),
                 json => Read(json, member.PropertyType!))
             {
-                IsUsed = ValueComparer.AreIdentical(value, ValueIn(other)) && !MayBeToday(value),
+                IsUsed = argument is not null || Equals(value, JsonContracts.ZeroOf(member.PropertyType!))
+                    || (IsMarked(member) && ValueComparer.AreIdentical(value, ValueIn(other))),
             });
 
             object? ValueIn(object? created) =>
@@ -72,8 +75,8 @@ internal static class AkkaDefaults
         }
     }
 
-    private static bool MayBeToday(object? value) => value is DateTime or DateOnly or DateTimeOffset
-        && !value.Equals(JsonContracts.ZeroOf(value.GetType()));
+    private static bool IsMarked(JsonProperty member) => member.AttributeProvider?.GetAttributes(inherit: true)
+        .Any(one => one is SinceAttribute or DefaultValueAttribute) == true;
 
     /// <summary>An object that is read from no members, or null if its constructor refuses that.</summary>
     private static object? Empty(JsonObjectContract record)

@@ -24,12 +24,16 @@ public sealed class AkkaDefaultSpecs : TestKit
     }
 
     [Fact]
-    public void Nor_can_any_other_because_its_member_may_have_been_added_without_a_mark() =>
+    public void Nor_can_that_of_any_parameter_because_it_may_have_been_added_without_a_mark() =>
         Assert.Contains("Count was 1, and is now 2", EditsOf<Plain.Rev2, Plain.Rev4>());
 
     [Fact]
     public void A_value_that_an_attribute_makes_Akka_leave_out_cannot_be_edited() =>
         Assert.Contains("Vat was 19, and is now 21", EditsOf<Marked.Rev1, Marked.Rev2>());
+
+    [Fact]
+    public void An_initializer_without_a_mark_may_give_another_value_at_the_next_start() =>
+        Assert.Null(EditsOf<Stamped.Rev1, Stamped.Rev2>());
 
     [Fact]
     public void A_member_can_be_added() => Assert.Null(EditsOf<Plain.Rev1, Plain.Rev5>());
@@ -73,6 +77,20 @@ public sealed class AkkaDefaultSpecs : TestKit
         {
             [Since(2)]
             public int Rate { get; set; } = 21;
+        }
+    }
+
+    /// <summary>They stand for one class whose initializer reads the seconds of a clock.</summary>
+    private static class Stamped
+    {
+        public sealed record Rev1(int Count)
+        {
+            public long Seconds { get; init; } = 1000;
+        }
+
+        public sealed record Rev2(int Count)
+        {
+            public long Seconds { get; init; } = 2000;
         }
     }
 
