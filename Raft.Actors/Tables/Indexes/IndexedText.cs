@@ -12,7 +12,7 @@ internal static class IndexedText
     /// <summary>Only the beginning of a longer word counts, so that its entry fits.</summary>
     private const int MaxWordLength = 256;
 
-    private static readonly FrozenDictionary<int, string> Foldings = AllFoldings();
+    private static readonly FrozenDictionary<int, int[]> Foldings = AllFoldings();
 
     /// <summary>Where the scripts without spaces begin and end: Thai, Lao, Myanmar, Khmer, kana and Han.</summary>
     private static ReadOnlySpan<int> UnspacedBorders =>
@@ -25,17 +25,26 @@ internal static class IndexedText
     private static ReadOnlySpan<int> InvisibleBorders =>
         [0xAD, 0xAE, 0x200C, 0x200E, 0x2060, 0x2061, 0xFE00, 0xFE10, 0xE0100, 0xE01F0];
 
-    /// <summary>Unicode's full case folding, in which "Straße" equals "STRASSE".</summary>
+    /// <summary>
+    /// Unicode's full case folding, in which "Straße" equals "STRASSE", of the <see cref="CanonicalText"/>. The result
+    /// is composed, so that a letter without its accent is no beginning of it.
+    /// </summary>
     public static string Fold(string text)
     {
-        var folded = new StringBuilder(text.Length);
-        for (var at = 0; at < text.Length;)
+        if (Ascii.IsValid(text))
+            return string.Create(text.Length, text, (to, from) => Ascii.ToLower(from, to, out _));
+        var (points, composed) = (new List<int>(text.Length), new List<int>(text.Length));
+        for (var at = 0; at < text.Length; at += PointAt(text, at).Length)
+            points.Add(PointAt(text, at).Point);
+        foreach (var point in CanonicalText.Decompose(points))
         {
-            var (point, length) = PointAt(text, at);
-            _ = Foldings.TryGetValue(point, out var other) ? folded.Append(other) : folded.Append(text, at, length);
-            at += length;
+            foreach (var one in Foldings.TryGetValue(point, out var others) ? others : (ReadOnlySpan<int>)[point])
+                CanonicalText.Compose(composed, one);
         }
 
+        var folded = new StringBuilder(text.Length);
+        foreach (var point in composed)
+            _ = point <= char.MaxValue ? folded.Append((char)point) : folded.Append(char.ConvertFromUtf32(point));
         return folded.ToString();
     }
 
@@ -102,17 +111,17 @@ internal static class IndexedText
     private static bool IsWithin(ReadOnlySpan<int> borders, int point) =>
         borders.BinarySearch(point) is var at && (at >= 0 ? at + 1 : ~at) % 2 == 1;
 
-    private static FrozenDictionary<int, string> AllFoldings()
+    private static FrozenDictionary<int, int[]> AllFoldings()
     {
-        var all = new Dictionary<int, string>();
+        var all = new Dictionary<int, int[]>();
         for (var run = UnicodeTables.FoldedRuns; run is [var first, var last, var step, var folded, ..]; run = run[4..])
         {
             for (var point = first; point <= last; point += step)
-                all[point] = char.ConvertFromUtf32(folded + point - first);
+                all[point] = [folded + point - first];
         }
 
         foreach (var points in UnicodeTables.Expansions.ToArray().Chunk(4))
-            all[points[0]] = string.Concat(points.Skip(1).Where(point => point != 0).Select(char.ConvertFromUtf32));
+            all[points[0]] = [.. points.Skip(1).Where(point => point != 0)];
         return all.ToFrozenDictionary();
     }
 }

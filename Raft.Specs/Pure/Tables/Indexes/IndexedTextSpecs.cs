@@ -16,6 +16,23 @@ public sealed class IndexedTextSpecs
         Assert.Equal(IndexedText.Fold(one), IndexedText.Fold(other));
 
     [Theory]
+    [InlineData("Caf\u00C9", "cafe\u0301")]
+    [InlineData("\u1EAD", "A\u0302\u0323")]
+    [InlineData("\u1F84", "\u0391\u0345\u0313\u0301")]
+    [InlineData("\uD55C\uAE00", "\u1112\u1161\u11AB\uADF8\u11AF")]
+    [InlineData("\u304C\u304D", "\u304B\u3099\u304D")]
+    [InlineData("\u0958 \uF900 \u2260", "\u0915\u093C \u8C48 =\u0338")]
+    public void Composed_and_decomposed_texts_fold_alike_and_have_the_same_words(string one, string other)
+    {
+        Assert.Equal(IndexedText.Fold(one), IndexedText.Fold(other));
+        Assert.Equal(IndexedText.WordsOf(one), IndexedText.WordsOf(other));
+    }
+
+    [Fact]
+    public void An_accent_stays_a_part_of_its_letter() =>
+        Assert.Equal(["caf\u00E9", "\u304C"], IndexedText.WordsOf("CAFE\u0301 \u304B\u3099"));
+
+    [Theory]
     [InlineData("  Raft's log, v2.0_final! ", "raft s log v2 0 final")]
     [InlineData("Größe café—naïve", "grösse café naïve")]
     [InlineData("हिन्दी भाषा", "हिन्दी भाषा")]
@@ -43,6 +60,6 @@ public sealed class IndexedTextSpecs
             all.Append(IndexedText.Fold(text)).AppendJoin('|', IndexedText.WordsOf(text));
         }
 
-        Assert.Equal("59585CA86BB4457C", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
+        Assert.Equal("20A2347449968102", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
     }
 }
