@@ -53,7 +53,7 @@ internal sealed record UndoStep(
 /// Decides which of the chosen commands of one shard can be taken back. It goes through them backwards, and takes each
 /// back as a whole, unless a later write that stays has touched one of its rows. Comparing values would not do: a later
 /// command may have stored the same value on purpose. A command stays too if a later version has changed one of its
-/// tables, if it is too large for one correction, or if a unique index would refuse its former rows.
+/// tables, if it is too large for one correction, or if a unique index or a reference would refuse its former rows.
 /// </summary>
 /// <param name="scratch">A folder for what does not fit into memory, or null.</param>
 internal sealed class UndoPlan(string? scratch) : IDisposable
@@ -96,6 +96,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     public IEnumerable<UndoStep> Steps(RolledTables end, ShardHistory shard)
     {
         var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
+        var references = new UndoneReferences(end, _notes);
         for (var number = Count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
@@ -103,9 +104,11 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 .Concat(step.Rows.Select(row => LaterWrite(row, step.Position, end.Tables)))
                 .OfType<string>().FirstOrDefault();
             var line = obstacle is null ? lines.Of(step) : null;
-            obstacle ??= UndoLines.Obstacle(line) ?? uniques.TakeBack(step);
+            obstacle ??= UndoLines.Obstacle(line) ?? references.Obstacle(step) ?? uniques.TakeBack(step);
             if (obstacle is not null)
                 Keep(step, step.Rows, step.Missed);
+            else
+                references.TakeBack(step);
             _notes.Spill();
             yield return step with { Obstacle = obstacle, Line = obstacle is null ? line : null };
         }

@@ -311,6 +311,48 @@ public sealed class UndoSpecs : HistoryBench
         Assert.Equal((3, 9), (lines.Count, Read(() => nodes.Count)));
     }
 
+    [Fact]
+    public void A_row_whose_parent_is_gone_stays_away_and_so_do_its_own_children()
+    {
+        var nodes = Start<Node>();
+        DoAt(1, () => Array.ForEach([1, 2, 3], key => nodes.Set(key, new(key == 1 ? null : key - 1))));
+        DoAt(Wrong, () => nodes.Remove(3));
+        DoAt(Wrong, () => nodes.Remove(2));
+        DoAt(9, () => nodes.Remove(1));
+
+        Assert.Equal(
+            ["items 2 would refer to items 1, which is gone", "items 3 would refer to items 2, which is gone"],
+            Undo().Select(one => one.Step.Obstacle));
+    }
+
+    [Fact]
+    public void A_parent_stays_for_a_later_child_and_for_one_that_a_later_line_brings_back()
+    {
+        var nodes = Start<Node>();
+        DoAt(Wrong, () => nodes.Set(1, new(null)));
+        DoAt(Wrong, () => nodes.Set(2, new(null)));
+        DoAt(6, () => Array.ForEach([1, 2], key => nodes.Set(10 + key, new(key))));
+        DoAt(Wrong, () => nodes.Remove(12));
+
+        Assert.Equal(
+            [
+                null, "items 2 cannot be removed, because items 12 refers to it",
+                "items 1 cannot be removed, because items 11 refers to it",
+            ],
+            Undo().Select(one => one.Step.Obstacle));
+    }
+
+    [Fact]
+    public void A_parent_goes_if_its_children_go_in_the_same_line_or_in_a_later_one()
+    {
+        var nodes = Start<Node>();
+        DoAt(Wrong, () => Array.ForEach([1, 2], key => nodes.Set(key, new(3 - key))));
+        DoAt(Wrong, () => nodes.Set(3, new(1)));
+        DoAt(Wrong, () => nodes.Set(3, new(2)));
+
+        Assert.Equal([null, null, null], Undo().Select(one => one.Step.Obstacle));
+    }
+
     private static IEnumerable<string> Changes(List<(UndoStep Step, List<Correction> Lines)> steps) => steps
         .SelectMany(one => one.Lines).SelectMany(line => line.Rows)
         .Select(row => $"{row.Key}: {row.Before?.GetRawText()} -> {row.After?.GetRawText()}");
