@@ -33,8 +33,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
         return row is null ? new JobRecords(Tables).End(job, RaftJobState.Done) : job.Shown;
     }
 
-    private TableJob JobOf(JobKind kind, TableAccess table) =>
-        new(kind, Id: 0, table.Name, Tables.Catalog.MigrationOf(table.Name, list: ""));
+    private static TableJob JobOf(JobKind kind, TableAccess table) => new(kind, Id: 0, table.Name);
 
     private TableJob Start(TableJob job, string name, ReadOnlyMemory<byte> command) =>
         new JobRecords(Tables).Start(job, name, command, _scope.Context.Index, shard);

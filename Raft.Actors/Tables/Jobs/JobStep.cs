@@ -29,9 +29,6 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     /// <exception cref="CommandFailedException">The job cannot take a step now.</exception>
     public JobPlan PlanOf(TableJob job)
     {
-        if (tables.Catalog.MigrationOf(job.Subject, list: "") != job.Version)
-            throw new CommandFailedException(
-                $"a migration has given {job.Subject} other keys since it began. Cancel it, and start another");
         var table = release.TableOf(job.Subject) ?? throw StoredJson.Unknown($"the table {job.Subject}");
         (tables.CommandName, tables.Stepping) = (job.Order!.Command, job);
         if (job.Kind == JobKind.Remove)

@@ -63,15 +63,20 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     private Level Enter(Node node)
     {
         if (tables.UsedShare > MaxShare)
-            throw tables.Fail(new(
-                $"more than {_open.Count} rows form a chain or a cycle. Change the reference of {node.Table.Name} "
-                + $"{TableRow.Of(node.Row).KeyText}, which lies that deep, or remove that row first"));
+            throw tables.Fail(new($"more than {_open.Count} rows form a chain or a cycle. {AdviceAt(node)}"));
         var children = release.References.To(node.Table).Where(reference => reference.Cascades)
             .SelectMany(reference => ChildrenOf(node, reference));
         var place = _places[node.Row] = _open.Count;
         _open.Add(node);
         return new(place, HoldersOf(node).Concat(children).GetEnumerator()) { Lowest = place };
     }
+
+    /// <summary>Where to cut the chain. A row that another holds without a cascade cannot go first.</summary>
+    private string AdviceAt(Node deepest) =>
+        _open[(_open.Count / 2)..].Append(deepest).LastOrDefault(node => node.Via is { Cascades: false })
+            is { Via.Index: var index } link
+            ? $"Clear or change {index.Order} in {link.Text}, which lies in that chain"
+            : $"Remove {deepest.Text} first, which lies that deep";
 
     /// <summary>The rows that refer to one without a cascade. As in a command, they may go by another path.</summary>
     private IEnumerable<Node> HoldersOf(Node node) =>
@@ -89,7 +94,7 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
         from entry in reference.EntriesOf(tables, parent.Table.BoundIn(tables).KeyIn(parent.Row))
         where tables.Rows.Changes.Find(entry) is not { IsDeleted: true }
         let row = IndexEntries.RowOf(entry, reference.Child.BoundIn(tables), tables)
-        select new Node(reference.Child, tables.Charge(row)!);
+        select new Node(reference.Child, tables.Charge(row)!, reference);
 
     /// <summary>Whether cascades lead from the root to a row.</summary>
     private bool GoesWithRoot(Node node)
@@ -109,8 +114,11 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
         return false;
     }
 
-    /// <summary>A stored row, with its table.</summary>
-    public readonly record struct Node(TableAccess Table, Row Row);
+    /// <summary>A stored row, with its table, and the reference by which the walk has come down to it.</summary>
+    public readonly record struct Node(TableAccess Table, Row Row, DeclaredReference? Via = null)
+    {
+        public string Text => $"{Table.Name} {TableRow.Of(Row).KeyText}";
+    }
 
     /// <summary>A row on the path from the root, and the rows that refer to it.</summary>
     private sealed record Level(int Place, IEnumerator<Node> Referrers)

@@ -20,10 +20,10 @@ internal enum JobKind : byte
     /// <summary>Looks for the orphans of a new reference.</summary>
     CheckParents = 6,
 
-    /// <summary>A job of the application. Its version is that of the last migration of its table's keys.</summary>
+    /// <summary>A job of the application.</summary>
     Visit = 7,
 
-    /// <summary>The same for the removal of a row with its children. Its end is the bytes of that row's key.</summary>
+    /// <summary>The removal of a row with its children. Its end is the bytes of that row's key.</summary>
     Remove = 8,
 }
 

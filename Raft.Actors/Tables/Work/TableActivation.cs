@@ -81,18 +81,19 @@ internal sealed class TableActivation(TableRelease release, TableTransaction tab
     }
 
     /// <summary>
-    /// A job that went on without a value of its command, or in a later table of the same name, would change other rows
-    /// than it was told to.
+    /// A job that went on without a value of its command, among other keys, or in a later table of the same name, would
+    /// change other rows than it was told to. One whose table has another name could never end.
     /// </summary>
     private void RefuseRunningJobs()
     {
         var needed = from job in tables.Jobs
                      where job.Order is not null
                      from step in _steps
-                     where step.Kind == StepKind.Drop && (step.Path == job.Subject
-                         || TableCatalog.IsWithin(step.Path, TableSchema.NameOf(MessageKind.Command, job.Order!.Name)))
+                     where (step.Path == job.Subject && !step.KeptLists.Contains(""))
+                         || TableCatalog.IsWithin(step.Path, TableSchema.NameOf(MessageKind.Command, job.Order!.Name))
+                     let change = step.Kind == StepKind.Drop ? "dropped" : "replaced"
                      select FormattableString.Invariant(
-                         $"'{step.Path}' cannot be dropped before the job {job.Order!.Id} has ended");
+                         $"'{step.Path}' cannot be {change} before the job {job.Order!.Id} has ended");
         if (needed.FirstOrDefault() is { } refusal)
             throw new CommandFailedException(
                 $"{refusal}. Let a release that has it finish the job, or end that with raft tables --cancel-job");

@@ -152,6 +152,31 @@ public sealed class JobSpecs : JobBench
         Assert.Contains($"before the job {job.Id} has ended", Fails(() => Activate(2)));
     }
 
+    [Theory]
+    [InlineData("users")]
+    [InlineData("people")]
+    public void A_table_gets_no_other_keys_and_no_other_name_before_its_job_has_ended(string name)
+    {
+        RaftTable<int, string> users = null!;
+        DeployRaise(more: Old);
+        Load(users, 2, _ => "");
+        var job = Start(() => Machine.Removes(users, 1));
+        DeployRaise(more: Migrating);
+        Assert.Contains($"before the job {job.Id} has ended", Fails(() => Activate(2)));
+
+        DeployRaise(more: Old);
+        Assert.Equal((RaftJobState.Done, 1), Finish(job));
+        DeployRaise(more: Migrating);
+        Activate(2);
+        Assert.Equal([2], Keys(users.Seek));
+
+        void Old(OpenTables release) => users = release.Has<int, string>("users");
+
+        void Migrating(OpenTables release) => release.Copies(
+            release.Had<int, string>("users"), [users = release.Has<int, string>(name)],
+            (key, row) => users.Set(key, row));
+    }
+
     [Fact]
     public void A_value_of_a_command_cannot_be_dropped_before_its_job_has_ended()
     {

@@ -65,9 +65,24 @@ public sealed class RemovalJobSpecs : JobBench
         var job = Start(() => Machine.Removes(_nodes, 1));
 
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
-        Assert.Contains("Change the reference of items 7002", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("Remove items 7002", Assert.Single(Engine.Symptoms).Detail);
         Do(() => _nodes.Remove(7002));
         Assert.Equal((RaftJobState.Done, 7001), Finish(job));
+    }
+
+    [Fact]
+    public void A_long_chain_without_cascades_names_the_reference_to_clear()
+    {
+        Engine.RowsOfAChore = 5000;
+        foreach (var keys in Enumerable.Range(1, 4000).Chunk(2000))
+            Do(() => Array.ForEach(keys, key => _nodes.Set(key, new(key == 1 ? null : 1, key < 3 ? null : key - 1))));
+        var job = Start(() => Machine.Removes(_nodes, 1));
+
+        Assert.Equal((RaftJobState.Failed, 0), Finish(job));
+        var advice = Assert.Single(Engine.Symptoms).Detail!;
+        Assert.Contains("Clear or change Pin in items ", advice);
+        Do(() => _nodes.Set(int.Parse(advice.Split("Pin in items ")[1].Split(',')[0], provider: null), new(1)));
+        Assert.Equal((RaftJobState.Done, 4000), Finish(job));
     }
 
     [Fact]
