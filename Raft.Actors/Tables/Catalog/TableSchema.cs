@@ -23,10 +23,13 @@ internal sealed record TableSchema(
     private const byte Format = 1;
 
     // Version 0.8.0 passes over a path in Unrelated that names nothing.
-    private const string RevivedMark = "revived ";
+    private const string RevivedMark = "revived ", SequenceMark = "sequence ";
 
     /// <summary>The removed paths whose old values it wants back.</summary>
     public ImmutableArray<string> Revived { get; init; } = [];
+
+    /// <summary>The names of the tables that have a sequence.</summary>
+    public ImmutableArray<string> Sequences { get; init; } = [];
 
     /// <summary>The commands of <see cref="OnceKeys"/>. A release with version 0.8.0 has none.</summary>
     public ImmutableArray<OnceIds> Ids { get; init; } = [];
@@ -102,9 +105,11 @@ internal sealed record TableSchema(
             var (root, indexes) = (Shape.Read(ref from), from.List(TableIndex.Read));
             var (once, lacked) = (from.Texts(), from.Texts());
             var revived = lacked.RemoveAll(path => !path.StartsWith(RevivedMark, StringComparison.Ordinal));
-            schema = new TableSchema(
-                root, indexes, once, lacked.RemoveRange(revived), (int)from.Number(), from.List(TableStep.Read))
+            var sequences = lacked.RemoveAll(path => !path.StartsWith(SequenceMark, StringComparison.Ordinal));
+            lacked = lacked.RemoveRange(revived).RemoveRange(sequences);
+            schema = new TableSchema(root, indexes, once, lacked, (int)from.Number(), from.List(TableStep.Read))
             {
+                Sequences = [.. sequences.Select(name => name[SequenceMark.Length..])],
                 Revived = [.. revived.Select(path => path[RevivedMark.Length..])],
                 Ids = [.. OnceIds.ReadAll(once)],
                 Earlier = schema,
@@ -122,8 +127,9 @@ internal sealed record TableSchema(
         .WriteTo((Earlier?.WriteTo(to).Number(Begins) ?? to).Byte(Format))
         .List(Indexes, (rest, index) => index.WriteTo(rest))
         .Texts([.. OnceKeys.Union(Ids.Select(one => one.Write()))])
-        .Texts([.. Unrelated, .. Revived.Select(path => RevivedMark + path)]).Number(Oldest)
-        .List(Steps, (rest, step) => step.WriteTo(rest));
+        .Texts(
+            [.. Unrelated, .. Revived.Select(one => RevivedMark + one), .. Sequences.Select(one => SequenceMark + one)])
+        .Number(Oldest).List(Steps, (rest, step) => step.WriteTo(rest));
 
     /// <summary>Every node would fail on a catalog that breaks these rules.</summary>
     public bool IsSound() => Root.HasTypeOf(TableCatalog.Empty.Root) && !Root.Parts.Any(part => part.IsChoice)

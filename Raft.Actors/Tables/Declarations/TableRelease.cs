@@ -192,6 +192,7 @@ internal sealed class TableRelease(Handlers handlers)
                 steps)
             {
                 Revived = [.. _revived],
+                Sequences = [.. _tables.Where(table => table.Sequence is not null).Select(table => table.Name)],
                 Ids = [.. OnceKeys.Values.Select(one => one.Ids)],
                 Replies = replies,
                 FirstDefaults = FirstDefaults.Of(lines.ToDictionary(), root, Format),

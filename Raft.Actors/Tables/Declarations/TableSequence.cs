@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Raft.Actors.Driver;
 using Raft.Actors.Storage.State;
@@ -15,11 +16,30 @@ namespace Raft.Actors.Machines;
 /// <param name="place">Returns the place of the group in its set, or null.</param>
 internal sealed class TableSequence(TableRelease release, TableAccess table, long first, Func<ShardPlace?> place)
 {
+    /// <summary>A table has a row for its highest used id, and one if it began with its sequence.</summary>
+    private const long HighestId = 0, FromTheStart = 1;
+
+    /// <summary>Marks the tables that a declaration creates with their sequence. No shard has older keys.</summary>
+    public static void NoteNewTables(TableTransaction tables, TableCatalog next, TableSchema declared)
+    {
+        foreach (var (name, _, _) in next.Tables.Where(one => tables.Catalog.Root.Find(one.Name) is null))
+        {
+            if (declared.Sequences.Contains(name))
+                tables.Rows.Put(KeyOf(name, FromTheStart).With(new CompactWriter(1).Flag(true).Written));
+            else if (tables.Rows.Find(KeyOf(name, FromTheStart)) is { } outdated)
+                tables.Rows.Delete(outdated);
+        }
+    }
+
     public long Next()
     {
         var tables = table.ToChange();
         var used = Math.Max(first - 1, LastUsed(tables));
         var (index, count) = place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
+        if (count > 1 && first == 1 && !IsFromTheStart(tables))
+            throw tables.Fail(new(
+                $"{table.Name} is older than its sequence, so another shard may have any key. Declare the sequence "
+                + "with a first id above the keys of all shards, and at least 2"));
         if (KeyAbove(tables, used) is { } highest)
         {
             // Other shards may have such rows too, with the ids that this one would hand out.
@@ -30,6 +50,7 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
             used = highest;
         }
 
+        used = Math.Max(used, HighestReferred(tables));
         if (used > long.MaxValue - count)
             throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
         var next = used + 1 + ((index + count - (used % count)) % count);
@@ -55,15 +76,43 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
             Store(tables, used);
     }
 
-    private static Row KeyOf(string name) => MetaRows.Key(MetaKind.Sequence, 0, Encoding.UTF8.GetBytes(name));
+    private static Row KeyOf(string name, long number = HighestId) =>
+        MetaRows.Key(MetaKind.Sequence, number, Encoding.UTF8.GetBytes(name));
 
     private static long Stored(TableTransaction tables, string name) =>
         new CompactReader(tables.Rows.Find(KeyOf(name))?.Value ?? default).Number();
 
     /// <summary>A table that a migration fills continues the sequences of its sources, whatever their names.</summary>
-    private long LastUsed(TableTransaction tables) => release.Migrations.All
+    private IEnumerable<string> Names() => release.Migrations.All
         .Where(migration => migration.Targets.Contains(table)).Select(migration => migration.Source.Name)
-        .Append(table.Name).Max(name => Stored(tables, name));
+        .Append(table.Name);
+
+    private long LastUsed(TableTransaction tables) => Names().Max(name => Stored(tables, name));
+
+    /// <summary>A table that a migration fills under a new name was not created by a declaration.</summary>
+    private bool IsFromTheStart(TableTransaction tables) =>
+        Names().All(name => tables.Rows.Find(KeyOf(name, FromTheStart)) is not null);
+
+    /// <summary>
+    /// The highest id in the references that may have orphans, or 0. A new row with the id of their missing parent
+    /// would get them. If rows may have gone before the sequence came, it waits until the index knows all children.
+    /// </summary>
+    private long HighestReferred(TableTransaction tables)
+    {
+        var (bound, highest) = (table.BoundIn(tables), 0L);
+        foreach (var reference in bound.Referrers.Where(one => tables.Jobs.Any(job => job.Id == one.Id)))
+        {
+            var prefix = KeyBytes.PrefixOf(IsFromTheStart(tables)
+                ? reference.Id
+                : tables.Complete(tables.Binding[reference.Table], reference, "a new id").Id);
+            if (tables.Rows.Between(TableHead.Entries, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
+                    .FirstOrDefault() is { } last)
+                highest = Math.Max(highest, long.Parse(
+                    KeyJson.Of(last.Name.Span[prefix.Length..], bound.Key.Stored), CultureInfo.InvariantCulture));
+        }
+
+        return highest;
+    }
 
     /// <summary>The highest key of the table if it is above an id, or null.</summary>
     private long? KeyAbove(TableTransaction tables, long id)

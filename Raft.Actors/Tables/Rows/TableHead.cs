@@ -113,7 +113,7 @@ internal enum MetaKind : byte
     /// <summary>The command or the outcome of the application's job whose id follows in the row's name.</summary>
     Job = 12,
 
-    /// <summary>The highest used id of the table with the row's name. Version 0.8.0 keeps and ignores it.</summary>
+    /// <summary>What the sequence of the table with the row's name knows. Version 0.8.0 keeps and ignores it.</summary>
     Sequence = 16,
 }
 

@@ -33,7 +33,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         var request = TableMessages.ReadRequest(proposal);
         if (request is (TableRequestKind.Declare, var schema))
             return Declare(schema);
-        SetDeclared(tables.Binding.WithOwnFacts);
+        SetDeclared(tables.Binding.WithOwnFacts, Schema);
         tables.Binding.CheckFits();
         HotReload.Check(Schema);
         UnfinishedFills.End(tables);
@@ -76,17 +76,19 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         if (tables.Binding.Fit == TableFit.Fits
             && new CatalogBinding(next, tables.Binding.Release).Mismatch is { } lockedOut)
             throw new CommandFailedException($"this release would lock out that of the leader, for which {lockedOut}");
-        SetDeclared(next);
+        SetDeclared(next, schema);
         return "a release declares its tables";
     }
 
     /// <summary>A new group begins behind its migrations, as if it had run their functions.</summary>
-    private void SetDeclared(TableCatalog next)
+    private void SetDeclared(TableCatalog next, TableSchema declared)
     {
         if (Leader is { HasSafeDefaults: false } && next.Indexes.FirstOrDefault(one => one.NeedsLevel) is { } early)
             throw TableFailure.NotNow(early.WhyTooEarly);
         if (Catalog.Revision == 0)
             FunctionPrints.Record(tables, release.Migrations.All.Where(one => next.HasSwitched(one.Version)));
+        if (!ReferenceEquals(next, Catalog))
+            TableSequence.NoteNewTables(tables, next, declared);
         tables.SetCatalog(next);
     }
 

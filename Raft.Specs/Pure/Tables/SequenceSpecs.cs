@@ -113,6 +113,56 @@ public sealed class SequenceSpecs : CorrectionBench
     }
 
     [Fact]
+    public void Even_an_empty_shard_needs_a_first_id_if_its_table_is_older_than_the_sequence()
+    {
+        Deploy(release => _items = release.Has<long, int>());
+        Start();
+        Machine.BecomeShard(new("set", Index: 1, Count: 4));
+        Assert.Contains("above the keys of all shards", Fails(() => Take(1)));
+
+        Start(first: 100);
+        Machine.BecomeShard(new("set", Index: 1, Count: 4));
+
+        Assert.Equal([102], Take(1));
+    }
+
+    [Fact]
+    public void A_table_that_begins_with_its_sequence_needs_no_first_id_whichever_release_leads_then()
+    {
+        Deploy(release => release.Has<int, int>("other"));
+        Commit(new OpenTables(Declare).Engine.Declaration);
+        Deploy(Declare);
+        Machine.BecomeShard(new("set", Index: 1, Count: 4));
+
+        Assert.Equal([2, 6], Take(2));
+
+        void Declare(OpenTables release)
+        {
+            release.Has<int, int>("other");
+            _ids = release.Numbers(release.Has<long, int>());
+        }
+    }
+
+    [Fact]
+    public void The_id_of_a_missing_parent_is_not_handed_out_so_no_new_row_gets_its_orphans()
+    {
+        RaftTable<int, Loose> notes = null!;
+        Deploy(release => (_items, notes) = (release.Has<long, int>(), release.Has<int, Loose>("notes")));
+        Do(() => _items.Set(1, 0));
+        Load(notes, 3, key => new(key));
+        Deploy(release =>
+        {
+            _ids = release.Numbers(release.Has<long, int>());
+            release.Has<int, Note>("notes");
+        });
+
+        Assert.Contains("must wait for the index notes:Item", Waits(() => Take(1)));
+        FinishChores();
+
+        Assert.Equal([4], Take(1));
+    }
+
+    [Fact]
     public void The_highest_id_does_not_wrap_around()
     {
         Start();
@@ -151,4 +201,8 @@ public sealed class SequenceSpecs : CorrectionBench
         Do(() => ids = [.. Enumerable.Range(0, count).Select(_ => _ids.Next())]);
         return ids;
     }
+
+    private sealed record Loose(long Item);
+
+    private sealed record Note([RaftReferences("items")] long Item);
 }
