@@ -10,10 +10,12 @@ public sealed class ProgramSimulationSpecs
     public void Generated_programs_agree_with_the_model_through_all_their_releases()
     {
         var seen = new HashSet<string>();
-        var programs = SpecRun.HasMutant ? 60 : SpecRun.Size(3, 40);
-        foreach (var seed in Enumerable.Range(0, programs).Select(program => program * ProgramRun.SeedsOfAProgram))
+
+        // The rare cases of copies and migrations come sooner in programs without relations, so a mutant gets those.
+        var programs = Seeds(SpecRun.Size(3, 40), true).Concat(Seeds(SpecRun.HasMutant ? 60 : 0, false));
+        foreach (var (seed, hasRelations) in programs)
         {
-            var run = ProgramRun.Of(seed);
+            var run = ProgramRun.Of(seed, hasRelations: hasRelations);
             Assert.True(run.Failure is null, $"./raft simulate --programs --seed {seed}: {run.Failure}");
             seen.UnionWith(run.Events);
         }
@@ -23,7 +25,13 @@ public sealed class ProgramSimulationSpecs
             .. Enum.GetNames<Edit>().Select(edit => $"edit {edit}"), "phase Copying", "phase Ready", "phase Failed",
             "phase Switched", "a restore", "a repeated request", "save NeedsUpgrade", "find answered",
             "a full rollback after a restore",
+            .. Enum.GetNames<SearchKind>().Select(kind => $"search {kind} finds rows"),
+            "a dropped index", "a cascade", "a parent that stays", "a refused orphan", "a job across releases",
+            "a job across a change of its range", "a job across the switch of its table",
         ];
         Assert.Empty(SpecRun.Size([], expected).Except(seen));
     }
+
+    private static IEnumerable<(int Seed, bool HasRelations)> Seeds(int programs, bool hasRelations) =>
+        Enumerable.Range(0, programs).Select(program => (program * ProgramRun.SeedsOfAProgram, hasRelations));
 }

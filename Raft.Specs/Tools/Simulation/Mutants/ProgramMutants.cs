@@ -13,6 +13,14 @@ internal static class ProgramMutants
             "if (!SortAlike(", "if (at < 0 && !SortAlike("),
         Of("the copy misses a write", nameof(TableHandlers),
             "MigrationCopy.In(release, tables)?.Follow(otherBytes);", ""),
+        Of("an index that ignores case keeps it", nameof(IndexValues),
+            "index.Folds(shape) && !IsNull(value)", "index.Folds(shape) && index.Id < 0"),
+
+        // A job visits no row twice, and no new orphan is visible.
+        Of("each step of a job begins with its first row", nameof(VisitedRows),
+            "range.RowsAfter(all.Job.Cursor, MaxSorted)", "range.RowsAfter(default, MaxSorted)"),
+        Of("a new child needs no parent", nameof(ReferenceChecks),
+            "!link.IsRemoval && (!exists ||", "!link.IsRemoval && (_links.Count < 0 ||"),
 
         // No value is replaced or ignored for lack of its property, and only what is named is discarded.
         Of("an old leader ignores a chosen value", nameof(TableHandlers),

@@ -27,8 +27,9 @@ internal sealed class EmittedTypes
     {
         PartKind.Int => typeof(int),
         PartKind.Long => typeof(long),
-        PartKind.NullableInt => typeof(int?),
-        PartKind.Text => typeof(string),
+        PartKind.NullableInt or PartKind.Owner => typeof(int?),
+        PartKind.Text or PartKind.Sentence => typeof(string),
+        PartKind.Tags => typeof(RaftList<string>),
         PartKind.Money => typeof(decimal),
         PartKind.Time => typeof(DateTimeOffset),
         PartKind.Utc => typeof(DateTime),
@@ -53,6 +54,8 @@ internal sealed class EmittedTypes
             type.AddInterfaceImplementation(above);
         if (name is not null)
             type.SetCustomAttribute(Mark<RaftTypeAttribute>([name]));
+        foreach (var search in plan.Searches)
+            type.SetCustomAttribute(search.MarkOn(plan));
         var parts = plan.Parts.OrderBy(part => part.Default is not null).ToList();
         var types = parts.Select(part => known?.GetValueOrDefault(part.Name) ?? Of(part)).ToArray();
         var constructor = type.DefineConstructor(Public, CallingConventions.Standard, types);

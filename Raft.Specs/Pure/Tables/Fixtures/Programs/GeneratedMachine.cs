@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Raft.Actors.Machines;
 using static Raft.Specs.Pure.Tables.Fixtures.Programs.GeneratedRelease;
@@ -39,6 +40,8 @@ internal sealed class GeneratedMachine : RaftTableMachine
             Drop(plan.Version, "nothing");      // the lines are not known yet
         DeclareMigration(plan);
         DeclareHandlers();
+        if (plan.HasRelations)
+            Call(nameof(Relates), [KeyTypeOf(plan), release.Row]);
     }
 
     public Flaw Flaw { get; }
@@ -51,11 +54,25 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     private string[] Discards => Flaw == Flaw.NamesNoDiscard ? [] : _release.Discards;
 
-    private static Type KeyTypeOf(ReleasePlan plan) => plan.HasTextKeys ? typeof(string) : typeof(int);
+    private static Type KeyTypeOf(ReleasePlan plan) => KeyOf(plan, 0).GetType();
 
-    private static int NumberOf(object key) => Convert.ToInt32(key, CultureInfo.InvariantCulture);
+    private static object KeyOf(ReleasePlan plan, int key) => (plan.HasRelations, plan.HasTextKeys) switch
+    {
+        (false, false) => key,
+        (false, true) => $"{key}",
+        (true, false) => (key / 3, key % 3),
+        (true, true) => ($"{key / 3}", key % 3),
+    };
 
-    private object KeyOf(int key) => _release.Plan.HasTextKeys ? $"{key}" : key;
+    private static int NumberOf(object key) => key is ITuple parts
+        ? (3 * NumberOf(parts[0]!)) + NumberOf(parts[1]!)
+        : Convert.ToInt32(key, CultureInfo.InvariantCulture);
+
+    /// <summary>A row that comes twice shows twice.</summary>
+    private static int[] KeysIn(TableScan scan) =>
+        [.. scan.Positions().Select(one => NumberOf(scan.ItemAt<object, object>(one).Key)).Order()];
+
+    private object KeyOf(int key) => KeyOf(Plan, key);
 
     private RaftTable<int, int> CountsOf(int key) => key % 2 == 0 ? _even : _odd;
 
@@ -101,10 +118,34 @@ internal sealed class GeneratedMachine : RaftTableMachine
         {
             var row = Expression.Parameter(_release.Row);
             var property = Expression.Property(row, find.Property);
-            var scan = Access.Seek([Expression.Lambda(property, row)])
-                .Narrow(new(BoundKind.At, ObjectOf(JsonNode.Parse(find.Json)!, property.Type), property.Type));
-            return scan.Positions().Select(one => NumberOf(scan.ItemAt<object, object>(one).Key)).Order().ToArray();
+            return KeysIn(Access.Seek([Expression.Lambda(property, row)])
+                .Narrow(new(BoundKind.At, ObjectOf(JsonNode.Parse(find.Json)!, property.Type), property.Type)));
         });
+    }
+
+    private void Relates<TKey, TRow>()
+        where TKey : notnull
+        where TRow : notnull
+    {
+        var (owners, visits) = (Table<int, bool>("owners"), Table<string, int>("visits"));
+        Command((SetOwner set) =>
+        {
+            if (set.Exists)
+                owners.Set(set.Key, true);
+            return set.Exists || owners.Remove(set.Key);
+        });
+        Query((Look look) => KeysIn(Plan.Row.Searches[look.Search].Scan(Access, Plan.Row, look.Probe)));
+        Job(
+            (Sweep job) => new TableRange<int, RaftItem<TKey, TRow>>(
+                Plan.Range?.Scan(Access, Plan.Row, job.Probe) ?? Access.Seek([]),
+                (scan, position) => scan.ItemAt<TKey, TRow>(position)),
+            (Sweep job, TKey key, TRow row) =>
+            {
+                var (visit, json) = ($"{job.Visits}{NumberOf(key)}", JsonOf(row, typeof(TRow)));
+                visits.Set(visit, visits.GetValueOrDefault(visit) + 1);
+                ReleasePlan.Retag(json);
+                Set(NumberOf(key), json);
+            });
     }
 
     private bool Run(Copy copy, Func<object, string, object> with)
@@ -185,4 +226,20 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     [RaftType("find")]
     public sealed record Find(string Property, string Json) : IRaftQuery<int[]>;
+
+    [RaftType("look")]
+    public sealed record Look(int Search, int Probe) : IRaftQuery<int[]>;
+
+    [RaftType("set-owner")]
+    public sealed record SetOwner(int Key, bool Exists) : IRaftCommand<bool>;
+
+    /// <summary>The job. Its token tells it from the others.</summary>
+    [RaftType(Name)]
+    public sealed record Sweep(int Token, int Probe) : IRaftJob
+    {
+        public const string Name = "sweep";
+
+        /// <summary>The beginning of its keys in the table of visits.</summary>
+        internal string Visits => $"visit-{Token}-";
+    }
 }

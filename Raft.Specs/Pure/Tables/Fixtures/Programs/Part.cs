@@ -13,6 +13,15 @@ internal enum PartKind
     Time,
     Utc,
 
+    /// <summary>A list of texts.</summary>
+    Tags,
+
+    /// <summary>A text with several words.</summary>
+    Sentence,
+
+    /// <summary>Null, or what may be a key of the owners.</summary>
+    Owner,
+
     /// <summary>An enum, whose parts are its members.</summary>
     Stage,
     Record,
@@ -28,6 +37,9 @@ internal enum PartKind
 internal sealed record Part(string Name, PartKind Kind, params ImmutableArray<Part> Parts)
 {
     private const string Discriminator = "$type";
+
+    private static readonly string[] Texts = ["a", "b", "c", "d", "A", "B"];
+    private static readonly string[] Sentences = ["", "a", "b A", "A c", "cd a a ca", "B  \u00E9", "E\u0301"];
 
     public string CodeName { get; init; } = Name;
 
@@ -47,6 +59,9 @@ internal sealed record Part(string Name, PartKind Kind, params ImmutableArray<Pa
 
     public bool IsUnique { get; init; }
 
+    /// <summary>For the record of the rows: its further indexes, and its reference.</summary>
+    public ImmutableArray<Search> Searches { get; init; } = [];
+
     /// <summary>Whether a record has an <c>Equals</c> that ignores all its properties.</summary>
     public bool HasOwnEquals { get; init; }
 
@@ -65,7 +80,10 @@ internal sealed record Part(string Name, PartKind Kind, params ImmutableArray<Pa
         {
             PartKind.Long when random.Next(8) == 0 => 5_000_000_000,
             PartKind.NullableInt when random.Next(4) == 0 => null,
-            PartKind.Text => ((string[])["a", "b", "c", "d", "A", "B"])[random.Next(6)],
+            PartKind.Text => Texts[random.Next(Texts.Length)],
+            PartKind.Tags => new JsonArray([.. random.GetItems(Texts, random.Next(4)).Select(tag => (JsonNode)tag)]),
+            PartKind.Sentence => Sentences[random.Next(Sentences.Length)],
+            PartKind.Owner => random.Next(2) == 0 ? null : (JsonNode)random.Next(RelationCallers.Owners),
             PartKind.Money => random.Next(20) / (random.Next(8) == 0 ? 1000m : 100m),
             PartKind.Time => $"2027-07-0{random.Next(1, 4)}T10:00:00+0{random.Next(3)}:00",
             PartKind.Utc => $"2027-07-0{random.Next(1, 4)}T10:00:00Z",

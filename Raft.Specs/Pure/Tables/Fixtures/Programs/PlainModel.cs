@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Raft.Actors.Machines;
 using Raft.Testing.Simulation;
 
 namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
@@ -17,6 +18,19 @@ internal sealed record PlainModel(
 
     /// <summary>The last limit that a sender has given for each key.</summary>
     public ImmutableDictionary<int, int> Limits { get; init; } = [];
+
+    public ImmutableHashSet<int> Owners { get; init; } = [];
+
+    public ImmutableList<RunningSweep> Sweeps { get; init; } = [];
+
+    /// <summary>The indexes of the catalog. A reference holds as long as it is among them.</summary>
+    public ImmutableArray<TableIndex> Indexes { get; init; } = [];
+
+    public IEnumerable<(int Key, int Owner)> Orphans =>
+        from row in Rows
+        let owner = (int?)row.Value["Owner"]
+        where owner is not null && !Owners.Contains(owner.Value)
+        select (row.Key, owner.Value);
 
     /// <summary>A row as the handlers of a release get it, with the properties of all other releases.</summary>
     public JsonObject? RowFor(ReleasePlan node, int key) => Rows.GetValueOrDefault(key) is { } row
@@ -68,6 +82,10 @@ internal sealed record PlainModel(
     /// <summary>The keys whose rows have a value in a property.</summary>
     public IEnumerable<int> Find(ReleasePlan node, Part property, JsonNode? value) => Rows.Keys.Where(key =>
         JsonNode.DeepEquals(new Part("", PartKind.Record, property).View(RowFor(node, key))![property.Name], value));
+
+    /// <summary>The keys of the rows that a search must find, or all keys without one.</summary>
+    public IEnumerable<int> Find(ReleasePlan node, Search? search, int probe) =>
+        Rows.Keys.Where(key => search?.Matches(node.Row, key, RowFor(node, key)!, probe) != false);
 
     /// <summary>The keys of the rows that share a unique value with another.</summary>
     public IEnumerable<int> Duplicates(ReleasePlan node) =>

@@ -14,6 +14,8 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
 {
     public const int Keys = 8;
 
+    private const string NoParent = "which does not exist";
+
     public void SendAny(GeneratedRelease sender)
     {
         var key = random.Next(Keys);
@@ -171,14 +173,17 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
     }
 
     /// <summary>Returns why the command has had no effect, or null.</summary>
-    private string? Send(string kind, object command, Type reply, Func<PlainModel, object?, PlainModel> change)
+    public string? Send(string kind, object command, Type reply, Func<PlainModel, object?, PlainModel> change)
     {
         string? refusal = null;
-        cluster.Propose(BytesOf(command, reply), (done, result) =>
+        cluster.Submit(BytesOf(command, reply), (done, result) =>
         {
             refusal = done.Failure;
             note($"{kind} {result.Outcome}");
-            string[] meant = [GeneratedMachine.Refused, "has the same values", "already applied"];
+            string[] meant =
+                [GeneratedMachine.Refused, "has the same values", "already applied", NoParent, "refers to it"];
+            if (done.Failure?.Contains(NoParent, StringComparison.Ordinal) == true)
+                note("a refused orphan");
             if (result.Outcome == ResultOutcome.Failed && !meant.Any(done.Failure!.Contains))
                 throw new CheckFailed($"{kind} has failed: {done.Failure}");
             return done.Failure is null
@@ -188,7 +193,7 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         return refusal;
     }
 
-    private object? Ask(string kind, EngineCluster.Node node, object query, Type reply)
+    public object? Ask(string kind, EngineCluster.Node node, object query, Type reply)
     {
         try
         {

@@ -1,7 +1,7 @@
 namespace Raft.Specs.Pure.Tables.Fixtures.Programs;
 
 /// <summary>Draws a record, and a sequence of releases that each make one edit.</summary>
-internal sealed class ProgramGenerator(int seed)
+internal sealed class ProgramGenerator(int seed, bool hasRelations)
 {
     private const int Releases = 6;
 
@@ -10,17 +10,21 @@ internal sealed class ProgramGenerator(int seed)
 
     public List<ReleasePlan> Draw()
     {
-        List<ReleasePlan> all = [new(FirstRow(), Edit.Handler)];
+        List<ReleasePlan> all = [WithRelations(new(FirstRow(), Edit.Handler) { HasRelations = hasRelations })];
         while (all.Count < Releases)
         {
             var edit = _random.Next(5) == 0 ? Edit.AddProperty : Any(Enum.GetValues<Edit>());
             var same = all[^1] with { Edit = edit, Previous = all[^1], Subject = null, Flaw = Flaw.None };
             if (Apply(same) is { } next)
-                all.Add(next.HasStep ? next with { Version = next.Version + 1, Flaw = FlawOf(next) } : next);
+                all.Add(WithRelations(
+                    next.HasStep ? next with { Version = next.Version + 1, Flaw = FlawOf(next) } : next));
         }
 
         return all;
     }
+
+    private ReleasePlan WithRelations(ReleasePlan plan) =>
+        hasRelations ? new RelationGenerator(_random).Change(plan) : plan;
 
     /// <summary>A flat row shares few objects with its copies.</summary>
     private Part FirstRow() => Record(
@@ -29,6 +33,7 @@ internal sealed class ProgramGenerator(int seed)
             new("Code", PartKind.Int), Scalar(), new(Name(), PartKind.Int) { Default = "3", InPatch = "3" },
             new(Name(), PartKind.Text) { IsIndexed = true }, new(Name(), PartKind.Time),
             new(Name(), PartKind.Stage, Member(), Member()), .. _random.Next(4) == 0 ? [] : Nested(),
+            .. hasRelations ? RelationGenerator.Parts : [],
         ]);
 
     private Part[] Nested() =>

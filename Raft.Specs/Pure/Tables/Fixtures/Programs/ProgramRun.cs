@@ -13,10 +13,10 @@ internal sealed class ProgramRun
     /// <summary>Building the types of a program takes longer than a run, so some seeds share one.</summary>
     public const int SeedsOfAProgram = 5;
 
-    private const int StepsOfARollout = 100;
+    private const int StepsOfARollout = 100, RetryMs = 10_000;
 
     [ThreadStatic]
-    private static (int Seed, List<GeneratedRelease>? Releases) _lastProgram;
+    private static (int Seed, bool HasRelations, List<GeneratedRelease>? Releases) _lastProgram;
 
     private readonly List<((byte[]? Image, int Entries) Data, int Rollout)> _backups = [];
     private readonly Action<string>? _trace;
@@ -24,14 +24,18 @@ internal sealed class ProgramRun
     private readonly EngineCluster _cluster;
     private readonly ProgramCallers _callers;
 
+    /// <summary>Null for a program without relations.</summary>
+    private readonly RelationCallers? _relations;
+
     /// <summary>Whether a restore has gone back to before the previous release was complete.</summary>
     private bool _mayHaveMissedOld;
 
     private ProgramRun(int seed, GeneratedRelease first, Action<string>? trace)
     {
         (Seed, _trace, _random) = (seed, trace, new(seed));
-        _cluster = new(first, _random);
+        _cluster = new(first, _random, Note);
         _callers = new(_cluster, _random, Note);
+        _relations = first.Plan.HasRelations ? new(_cluster, _callers, _random, Note) : null;
     }
 
     public int Seed { get; }
@@ -41,9 +45,12 @@ internal sealed class ProgramRun
     /// <summary>The edits, phases, faults and outcomes that it has reached.</summary>
     public HashSet<string> Events { get; } = [];
 
-    public static ProgramRun Of(int seed, Action<string>? trace = null)
+    /// <param name="seed">The seed.</param>
+    /// <param name="trace">Gets each event, or is null.</param>
+    /// <param name="hasRelations">See <see cref="ReleasePlan.HasRelations"/>.</param>
+    public static ProgramRun Of(int seed, Action<string>? trace = null, bool hasRelations = true)
     {
-        var releases = ReleasesOf(seed / SeedsOfAProgram);
+        var releases = ReleasesOf(seed / SeedsOfAProgram, hasRelations);
         var run = new ProgramRun(seed, releases[0], trace);
         try
         {
@@ -59,13 +66,13 @@ internal sealed class ProgramRun
         return run;
     }
 
-    private static List<GeneratedRelease> ReleasesOf(int seed)
+    private static List<GeneratedRelease> ReleasesOf(int seed, bool hasRelations)
     {
-        if (_lastProgram is (var known, { } releases) && known == seed)
+        if (_lastProgram is (var known, var had, { } releases) && (known, had) == (seed, hasRelations))
             return releases;
         List<GeneratedRelease> all = [];
-        new ProgramGenerator(seed).Draw().ForEach(plan => all.Add(new(plan, all.LastOrDefault())));
-        _lastProgram = (seed, all);
+        new ProgramGenerator(seed, hasRelations).Draw().ForEach(plan => all.Add(new(plan, all.LastOrDefault())));
+        _lastProgram = (seed, hasRelations, all);
         return all;
     }
 
@@ -78,11 +85,18 @@ internal sealed class ProgramRun
     private void RollOut(GeneratedRelease old, GeneratedRelease next, bool isLast)
     {
         _trace?.Invoke($"release {next.Number}: {next.Plan.Edit} of {next.Plan.Subject?.Name}, {next.Plan.Flaw}");
-        Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}"]);
+        _trace?.Invoke($"  with {string.Join(", ", next.Plan.Row.Searches)}; its job has {next.Plan.Range}");
+        Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}", .. RelationCallers.EditsOf(next.Plan)]);
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Data.Entries).Version < old.Plan.Version);
         _mayHaveMissedOld = false;
         for (var left = StepsOfARollout; left > 0; left--)
-            Step(old, next);
+        {
+            if (_relations is not null && _random.Next(4) == 0)
+                Step(_relations);
+            else
+                Step(old, next);
+        }
+
         if (_cluster.Latest.Version == old.Plan.Version)
             RollBack(old, next);
         if (next.Plan.Edit == Edit.AddProperty)
@@ -90,6 +104,8 @@ internal sealed class ProgramRun
         if (isLast)
             Withdraw(next);
         Complete(old, next);
+        if (_relations is not null)
+            Complete(_relations);
     }
 
     /// <summary>Until the switch, the old release can return to all nodes.</summary>
@@ -189,6 +205,21 @@ internal sealed class ProgramRun
         }
     }
 
+    private void Step(RelationCallers relations)
+    {
+        switch (_random.Next(100))
+        {
+            case < 20: relations.Look(CaughtUp(_cluster.Nodes[_random.Next(3)])); break;
+            case < 50: relations.ChangeOwner(); break;
+            case < 62: relations.StartSweep(); break;
+            case < 65: relations.DropIndexes(); break;
+            default:
+                _cluster.ClockMs += RetryMs;
+                Request(TableMessages.Request(TableRequestKind.Chore));
+                break;
+        }
+    }
+
     private EngineCluster.Node CaughtUp(EngineCluster.Node node)
     {
         if (_random.Next(3) > 0)
@@ -208,9 +239,11 @@ internal sealed class ProgramRun
     private string? Request(ReadOnlyMemory<byte> request)
     {
         var (leader, failure) = (_cluster.Leader.Machine, default(string));
-        _cluster.Propose(request, (done, result) =>
+        _cluster.Submit(request, (done, result) =>
         {
             failure = done.Failure;
+            if (failure?.Contains("before the job", StringComparison.Ordinal) == true)
+                Note("an activation that waits for a job");
             var jobs = result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs).Select(row => row.Value);
             foreach (var job in jobs.SelectMany(bytes => TableJob.ReadAll(bytes)))
                 Note(job.Phase is { } phase ? $"phase {phase}" : $"job {job.Kind}");
@@ -236,6 +269,8 @@ internal sealed class ProgramRun
             // As the message says: roll back, and correct those rows. A table that gets a new key refuses that before.
             Deploy(old);
             _cluster.Latest.Duplicates(release.Plan).ToList().ForEach(_callers.Remove);
+            _cluster.Latest.Orphans.ToList().ForEach(orphan => _relations!.AddOwner(orphan.Owner));
+            _relations?.CancelSweeps();
             _cluster.Commit();
             Deploy(release);
             if (Activate(release) is { } failure)
@@ -250,10 +285,33 @@ internal sealed class ProgramRun
         }
     }
 
+    /// <summary>All jobs must end, and all searches be answered. Then a job begins, for the next rollout.</summary>
+    private void Complete(RelationCallers relations)
+    {
+        Settle();
+        if (_cluster.Latest.Sweeps is [var left, ..])
+            throw new CheckFailed(
+                $"the job {left.Id} does not end: {string.Join(' ', _cluster.Leader.Engine.Symptoms)}");
+        if (_random.Next(2) == 0)
+            relations.DropIndexes();
+        if (!relations.Look(_cluster.Nodes[_random.Next(3)]))
+            throw new CheckFailed("a search is refused after the rollout");
+        relations.StartSweep();
+        _cluster.Commit();
+    }
+
     private string? Activate(GeneratedRelease release)
     {
         var failure = Request(new ActivationRequest(release.Plan.Version, IsRehearsal: true).Write());
         Settle();
+        if (_relations is not null && release.Plan.HasBack)
+        {
+            // A job is halfway at the switch.
+            _cluster.Leader.Engine.CheckIndexes();
+            _relations.StartSweep();
+            Request(TableMessages.Request(TableRequestKind.Chore));
+        }
+
         failure ??= Request(new ActivationRequest(release.Plan.Version, IsRehearsal: false).Write());
         Settle();
         return failure;
@@ -261,12 +319,13 @@ internal sealed class ProgramRun
 
     private void Settle()
     {
+        _cluster.ClockMs += _relations is null ? 0 : RetryMs;
         for (var left = 200; left > 0; left--)
         {
             Request(TableMessages.Request(TableRequestKind.Chore));
             _cluster.Commit();
             Array.ForEach(_cluster.Nodes, _cluster.CatchUp);
-            if (!_cluster.Leader.Engine.HasChore(0))
+            if (!_cluster.Leader.Engine.HasChore(_cluster.ClockMs))
                 return;
         }
 

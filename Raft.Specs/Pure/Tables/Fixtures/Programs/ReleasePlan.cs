@@ -75,6 +75,12 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
 
     public bool HasSpareTable { get; init; }
 
+    /// <summary>Whether the program also has searches, owners, a job, and keys with two parts.</summary>
+    public bool HasRelations { get; init; }
+
+    /// <summary>The search through which the job goes, or null for all rows.</summary>
+    public Search? Range { get; init; }
+
     /// <summary>The properties that this release or an earlier one has given up on purpose.</summary>
     public ImmutableHashSet<string> Forgone { get; init; } = [];
 
@@ -112,6 +118,16 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
             else if (value is not null)
                 row[name] = value.DeepClone();
         }
+    }
+
+    /// <summary>What the job does with a row. That can move it within its range, or out of it.</summary>
+    public static void Retag(JsonNode row)
+    {
+        var tags = row["Tags"]!.AsArray();
+        if (tags.Count > 1)
+            tags.RemoveAt(0);
+        else
+            tags.Add((JsonNode)"c");
     }
 
     /// <summary>The name that a converted property gets.</summary>
