@@ -17,6 +17,8 @@ namespace Raft.Actors;
 /// </summary>
 internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, RaftSettings settings)
 {
+    private const int MostReads = 20;
+
     private readonly TimeProvider _time = SystemTime.Of(system);
     private readonly string _owner = RaftNode.NameOnDisk(group, settings.Node);
     private readonly Ledger _ledger = new();
@@ -68,6 +70,14 @@ internal sealed class ReplicaDeletion(ExtendedActorSystem system, string group, 
         if (read is not ReadAnswer.Value confirmed)
             return ($"no majority has confirmed its removal: {read}", null);
         var status = await client.Submit(RemoteNodes.AnyStatus, timeout, cancel).ConfigureAwait(false);
+        // Each further read makes the leader tell its followers what is committed.
+        for (var left = MostReads; left > 0 && !RemovalProof.IsCurrent(confirmed.AppliedIndex, status); left--)
+        {
+            if (await client.Barrier(timeout, cancel).ConfigureAwait(false) is not ReadAnswer.Value)
+                break;
+            status = await client.Submit(RemoteNodes.AnyStatus, timeout, cancel).ConfigureAwait(false);
+        }
+
         return (proof.Objection(confirmed.AppliedIndex, status), status.Configuration);
     }
 

@@ -21,9 +21,13 @@ internal sealed record RemovalProof(NodeId Node, string? History, long? Epoch)
             return $"{status.Node} belongs to another group or history, so this replica may have writes that it lacks";
         if (members.IsMember(Node))
             return "it is still a member. Remove it first, with Members.Remove";
-        var isSettled = status.AreMembersCommitted || status.CommitIndex == status.LastIndex;
-        return isSettled && members.PositionAt(status.CommitIndex) >= confirmed
+        return IsCurrent(confirmed, status)
             ? null
             : $"{status.Node} does not know yet whether its members are committed. Try again";
     }
+
+    /// <summary>Whether a node has learned all that a read has confirmed. A follower does so a moment later.</summary>
+    public static bool IsCurrent(long confirmed, NodeStatus status) =>
+        (status.AreMembersCommitted || status.CommitIndex == status.LastIndex)
+        && status.Configuration.PositionAt(status.CommitIndex) >= confirmed;
 }
