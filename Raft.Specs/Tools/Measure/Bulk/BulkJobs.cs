@@ -106,7 +106,8 @@ internal sealed class BulkJobs(string[] parts)
         await Agree(null, InvoiceCall.Scan, 0, 1);
         if (parts.Intersect(["index", "callers"]).Any())
             await Operate("an index build", side => side.BuildIndex());
-        foreach (var tables in parts.Contains("callers") ? _sides.OfType<BulkTables>() : [])
+        // The last release builds an index again only if its build has failed.
+        if (parts.Contains("callers") && _sides[0] is BulkTables tables)
             Console.WriteLine(
                 $"{_rows:N0} rows, {tables.Name}: 64 callers keep {await tables.ShareBesideABuild():F2} of their rate "
                 + "during an index build");
