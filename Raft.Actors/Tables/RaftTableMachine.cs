@@ -135,8 +135,8 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected void Unrelated(string path) => _release.AddUnrelated(path);
 
     /// <summary>
-    /// Says that this release declares a name again that an earlier one has given up with <see cref="Unrelated"/>, and
-    /// wants its old values. They were not updated meanwhile. Keep this line as long as the name.
+    /// Says that this release declares a name again that an earlier one has removed, and wants its old values. They
+    /// were not updated meanwhile. Keep this line as long as you may restore a backup from before it.
     /// </summary>
     /// <param name="path">Such as <c>orders</c> or <c>orders.Note</c>.</param>
     protected void Revive(string path) => _release.AddRevived(path);

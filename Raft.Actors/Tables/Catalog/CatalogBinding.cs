@@ -95,7 +95,7 @@ internal sealed class CatalogBinding
         (Declared, var differences) = CatalogMerge.Of(catalog, release);
         (Mismatch, HasFacts) = (CatalogAdvice.For(differences, catalog), CatalogFacts.ExistIn(catalog));
         (WithOwnFacts, HasTooManyFacts) = !differences.IsEmpty ? (catalog, false) : CatalogFacts.Learn(
-            CatalogReplies.Learn(Removals.Learn(Declared, schema), schema.Replies), schema.Root);
+            CatalogReplies.Learn(Removals.Learn(Declared, release), schema.Replies), schema.Root);
         Fit = Mismatch is not null ? TableFit.Incompatible
             : ReferenceEquals(Declared, catalog) ? TableFit.Fits : TableFit.Undeclared;
         foreach (var table in catalog.Tables)

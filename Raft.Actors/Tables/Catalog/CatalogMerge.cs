@@ -84,7 +84,7 @@ internal sealed class CatalogMerge
         if (_differences.Count == 0)
             _differences.AddRange(FirstDefaults.Edited(_catalog.Root, _schema.DeclaredRoot));
         _differences.AddRange(CatalogReplies.Conflicts(_catalog.Root, _schema.Replies));
-        _differences.AddRange(Removals.Reused(_catalog, _schema));
+        _differences.AddRange(Removals.Reused(_catalog, _release));
         if (_differences.Count == 0)
             _differences.AddRange(OnceIds.Conflicts(_catalog.Root, _schema));
         var added =
@@ -108,7 +108,7 @@ internal sealed class CatalogMerge
             _catalog.Next(root, [.. _catalog.Indexes, .. added.Select(index => index with { Id = 0 })]) with
             {
                 PendingDrops = _catalog.PendingDrops.AddRange(_newDrops.Select(drop => drop.Path)),
-                Removals = Removals.With(_catalog, _schema),
+                Removals = _catalog.Removals.With(_release, Revision),
             };
     }
 

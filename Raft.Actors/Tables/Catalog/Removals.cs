@@ -1,116 +1,108 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>A table or a property that a release has given up. Its values are still stored.</summary>
-/// <param name="Path">Its path.</param>
-/// <param name="Revision">The revision that has noted it. What that has added is from the same release.</param>
-/// <param name="Version">The lowest version of the releases that have lacked it since.</param>
-internal sealed record Removal(string Path, long Revision, int Version)
-{
-    // No path has a space before its first dot.
-    private const string Mark = "removed ";
-
-    public static bool IsOne(string text) => text.StartsWith(Mark, StringComparison.Ordinal);
-
-    public static Removal Read(string text) => text.Split(' ', 4) is [_, var first, var second, var path]
-        && long.TryParse(first, CultureInfo.InvariantCulture, out var revision)
-        && int.TryParse(second, CultureInfo.InvariantCulture, out var version)
-            ? new(path, revision, version)
-            : throw new InvalidDataException("the catalog of its tables cannot be read");
-
-    /// <summary>It stands among the pending drops, which version 0.8.0 keeps whatever they name.</summary>
-    public string Write() => FormattableString.Invariant($"{Mark}{Revision} {Version} {Path}");
-
-    /// <summary>Whether a path names what was given up, or a part of it.</summary>
-    public bool Covers(string path) => path == Path || TableCatalog.IsBelow(path, Path);
-}
+/// <summary>A release that has declared its names to a catalog, or has led its group.</summary>
+/// <param name="Print">A hash of what it declares.</param>
+/// <param name="Revision">The revision that has first seen it.</param>
+internal readonly record struct SeenRelease(ulong Print, long Revision);
 
 /// <summary>
-/// Tells a release that uses a removed name again from a rollback. The old values are right only for the rollback.
+/// The stored names that were given up, and the releases that have run. The old values of such a name are right only
+/// for a rollback, and a rollback is the return of a release that has run before.
 /// </summary>
-/// <remarks>
-/// The order of revisions is not always that of releases: a restored catalog can get the names of several releases at
-/// once, from the last of them. So a release is also compared with the one that has declared the removal.
-/// </remarks>
-internal static class Removals
+/// <param name="Paths">The tables, messages and properties that are removed. Their values are still stored.</param>
+/// <param name="Releases">The releases, in the order in which they were first seen.</param>
+internal sealed record Removals(ImmutableArray<string> Paths, ImmutableArray<SeenRelease> Releases)
 {
-    /// <summary>The removals of a catalog's next revision, with those of a release.</summary>
-    public static ImmutableArray<Removal> With(TableCatalog catalog, TableSchema schema) =>
-    [
-        .. catalog.Removals.Select(one => one.Version > schema.Newest && !PathsOf(schema).Contains(one.Path)
-            ? one with { Version = schema.Newest }
-            : one),
-        .. Named(catalog, schema).Concat(Outlived(catalog, schema)).Except(catalog.Removals.Select(one => one.Path))
-            .Select(path => new Removal(path, catalog.Revision + 1, schema.Newest)),
-    ];
+    /// <summary>A release from before that many others counts as a new one.</summary>
+    public const int MaxReleases = 100;
 
-    /// <summary>Returns the same catalog if it has those of a release already.</summary>
-    public static TableCatalog Learn(TableCatalog catalog, TableSchema schema) =>
-        With(catalog, schema) is var all && !all.SequenceEqual(catalog.Removals)
-            ? catalog.Next(catalog.Root, catalog.Indexes) with { Removals = all }
-            : catalog;
+    public static readonly Removals None = new([], []);
 
-    /// <summary>
-    /// Forgets that the names of a release were removed, because it has come back and now switches a migration. That
-    /// renews the names in its tables, so it would no longer look like a rollback.
-    /// </summary>
-    public static TableCatalog Without(TableCatalog catalog, TableSchema schema) =>
-        catalog with { Removals = catalog.Removals.RemoveAll(one => PathsOf(schema).Contains(one.Path)) };
+    // Both stand among the pending drops, which version 0.8.0 keeps whatever they name. No path begins like this.
+    private const string PathMark = " removed ", ReleaseMark = " release ";
 
-    /// <summary>The removed names of a release that is not known to be from before their removal.</summary>
-    public static IEnumerable<CatalogDifference> Reused(TableCatalog catalog, TableSchema schema)
+    public static bool IsOwn(string text) =>
+        text.StartsWith(PathMark, StringComparison.Ordinal) || text.StartsWith(ReleaseMark, StringComparison.Ordinal);
+
+    /// <exception cref="InvalidDataException">A release cannot be read.</exception>
+    public static Removals Read(ImmutableArray<string> texts)
     {
-        if (catalog.Removals.IsEmpty)
-            return [];
-        var own = PathsOf(schema).Except(schema.Revived).ToHashSet();
-        return from removal in catalog.Removals
-               where own.Contains(removal.Path) && !IsFromBefore(removal, catalog, schema)
-               select new CatalogDifference.Reused(removal.Path);
+        return new([.. After(PathMark)], [.. After(ReleaseMark).Select(ReleaseOf)]);
+
+        IEnumerable<string> After(string mark) =>
+            texts.Where(text => text.StartsWith(mark, StringComparison.Ordinal)).Select(text => text[mark.Length..]);
+
+        static SeenRelease ReleaseOf(string text) => text.Split(' ') is [var first, var second]
+            && ulong.TryParse(first, CultureInfo.InvariantCulture, out var print)
+            && long.TryParse(second, CultureInfo.InvariantCulture, out var revision)
+                ? new(print, revision)
+                : throw new InvalidDataException("the catalog of its tables cannot be read");
     }
 
     /// <summary>
-    /// Either all its names are older, or it precedes the release that has declared the removal. That release has not
-    /// told the catalog what its predecessors had added inside the removed names, so those parts prove nothing then.
+    /// The catalog when a release leads; the same object if nothing changes. The names that it has are in use. Those
+    /// that it lacks are removed, unless a later release has added them and was only rolled back. A whole message
+    /// needs a line for that, because its timers and effects only wait for a handler, as a problem that is reported.
     /// </summary>
-    private static bool IsFromBefore(Removal removal, TableCatalog catalog, TableSchema schema) =>
-        NewestOf(catalog, PathsOf(schema)) < removal.Revision
-        || (NewestOf(catalog, KeptPathsOf(catalog, schema)) <= removal.Revision
-            && (schema.Newest < removal.Version || LacksAdditionOf(removal.Revision, catalog, schema)));
-
-    /// <summary>Whether a release lacks a name that a revision has added, and that nobody has given up since.</summary>
-    private static bool LacksAdditionOf(long revision, TableCatalog catalog, TableSchema schema) =>
-        ReplyFit.Pairs(catalog.Root, schema.Root, "").Any(two => two is { One.IsChoice: false, Other: null }
-            && two.One.Since == revision && !TableSchema.IsOfQuery(two.Path) && !schema.Forgoes(two.Path)
-            && !catalog.Removals.Any(one => Shape.WithoutKeyMarks(one.Path) == two.Path));
-
-    private static IEnumerable<string> Named(TableCatalog catalog, TableSchema schema) => schema.Unrelated.IsEmpty
-        ? []
-        : catalog.Root.WithPaths().Where(one => !one.Shape.IsChoice).Select(one => one.Path)
-            .Where(path => schema.Unrelated.Contains(Shape.WithoutKeyMarks(path)) && !TableSchema.IsOfQuery(path))
-            .Except(PathsOf(schema));
-
-    /// <summary>A release that lacks a name and has a later one is no rollback, whatever its lines say.</summary>
-    private static IEnumerable<string> Outlived(TableCatalog catalog, TableSchema schema)
+    public static TableCatalog Learn(TableCatalog catalog, TableSchema release)
     {
-        var lacking = catalog.Tables.Select(table => table.Name)
-            .SelectMany(table => ReplyFit.Pairs(catalog.Root.Find(table), schema.Root.Find(table), table))
-            .Where(two => two is { One.IsChoice: false, Other: null } && !schema.Forgoes(two.Path)).ToList();
-        var newest = lacking is [] ? 0 : NewestOf(catalog, KeptPathsOf(catalog, schema));
-        return lacking.Where(two => two.One!.Since < newest).Select(two => two.Path);
+        var (before, print, schema) = (catalog.Removals, PrintOf(release), release.For(catalog));
+        var (known, own) = (before.With(release, catalog.Revision + 1), PathsOf(schema));
+        var later = known.Releases.SkipWhile(one => one.Print != print).Skip(1)
+            .Select(one => one.Revision).FirstOrDefault(long.MaxValue);
+        var lacked = from one in Lacked(catalog.Root, "", own)
+                     where one.Part.Since < later
+                     where one.Path != one.Part.Name || TableSchema.GroupOf(one.Part) is "" || schema.Forgoes(one.Path)
+                     select one.Path;
+        ImmutableArray<string> paths = [.. before.Paths.Except(own).Union(lacked)];
+        return ReferenceEquals(known, before) && paths.SequenceEqual(before.Paths)
+            ? catalog
+            : catalog.Next(catalog.Root, catalog.Indexes) with { Removals = known with { Paths = paths } };
     }
 
-    /// <summary>The revision that has added the latest of some names.</summary>
-    private static long NewestOf(TableCatalog catalog, IEnumerable<string> paths)
+    /// <summary>The removed names that a new release has without asking for their values.</summary>
+    public static IEnumerable<CatalogDifference> Reused(TableCatalog catalog, TableSchema release) =>
+        catalog.Removals.Paths.IsEmpty || catalog.Removals.Knows(PrintOf(release))
+            ? []
+            : catalog.Removals.Paths.Intersect(PathsOf(release.For(catalog))).Except(release.For(catalog).Revived)
+                .Select(path => new CatalogDifference.Reused(path));
+
+    /// <summary>Returns the same object if the release is known already.</summary>
+    public Removals With(TableSchema release, long revision) => PrintOf(release) is var print && Knows(print)
+        ? this
+        : this with { Releases = [.. Releases.TakeLast(MaxReleases - 1), new(print, revision)] };
+
+    /// <summary>Forgets the names whose values a drop or a migration has erased.</summary>
+    public Removals Outside(HashSet<string> erased) => this with
     {
-        var stored = catalog.Root.WithPaths().ToLookup(one => one.Path, one => one.Shape.Since);
-        return paths.Select(path => stored[path].DefaultIfEmpty(long.MaxValue).Min()).DefaultIfEmpty().Max();
+        Paths = Paths.RemoveAll(own => erased.Any(path => own == path || TableCatalog.IsBelow(own, path))),
+    };
+
+    public IEnumerable<string> Write() => Paths.Select(path => PathMark + path)
+        .Concat(Releases.Select(one => FormattableString.Invariant($"{ReleaseMark}{one.Print} {one.Revision}")));
+
+    private bool Knows(ulong print) => Releases.Any(one => one.Print == print);
+
+    /// <summary>It uses only what a declaration has, so that the leader gets the same hash as the sender.</summary>
+    private static ulong PrintOf(TableSchema release)
+    {
+        var facts = release.Stages.SelectMany(stage => stage.Root.WithPaths()
+            .Select(one => $"{one.Path} {one.Shape.Type}")
+            .Concat(stage.Indexes.Select(index => $"index {index.Name}"))
+            .Concat(stage.Unrelated.Select(path => $"unrelated {path}"))
+            .Concat(stage.Revived.Select(path => $"revived {path}")));
+        var steps = release.Steps.Select(step => FormattableString.Invariant($"{step.Version} {step.Path}"));
+        return FieldHash.Sum(facts.Concat(steps), fact => FieldHash.Empty.And(release.Oldest).And(fact).Value);
     }
 
-    private static IEnumerable<string> KeptPathsOf(TableCatalog catalog, TableSchema schema) =>
-        PathsOf(schema).Where(path => !catalog.Removals.Any(one => one.Covers(path)));
+    /// <summary>The stored names that a release lacks, without their parts. Rows tell whether a choice is used.</summary>
+    private static IEnumerable<(string Path, Shape Part)> Lacked(Shape stored, string path, HashSet<string> own) =>
+        stored.PartsIn(path).Where(one => !TableSchema.IsOfQuery(one.Path)).SelectMany(one =>
+            own.Contains(one.Path) ? Lacked(one.Part, one.Path, own) : one.Part.IsChoice ? [] : [one]);
 
-    private static IEnumerable<string> PathsOf(TableSchema schema) =>
-        schema.Root.WithPaths().Select(one => one.Path).Where(path => !TableSchema.IsOfQuery(path));
+    private static HashSet<string> PathsOf(TableSchema schema) => [.. schema.Root.WithPaths().Select(one => one.Path)];
 }

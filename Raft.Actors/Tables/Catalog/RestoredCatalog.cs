@@ -57,8 +57,9 @@ internal static class RestoredCatalog
         shard = shard with { Root = shard.Root with { Parts = others } };
         if (shard.Version < own.Version)
             shard = shard.Activate(own.Version, StepsAfter(shard.Version, own));
-        var next = CatalogMerge.Of(own, new(
-            Union(own.Root, shard.Root), [], [], [], own.CompleteVersion, StepsAfter(own.CompleteVersion, own))).Next;
+        var union = new TableSchema(
+            Union(own.Root, shard.Root), [], [], [], own.CompleteVersion, StepsAfter(own.CompleteVersion, own));
+        var next = CatalogMerge.Of(own, union with { Revived = own.Removals.Paths }).Next;
         // These have passed the checks for slips, although the backup may never have had their names.
         var drops = StepsAfter(own.Version, shard).Where(step => step.Kind == StepKind.Drop).Select(step => step.Path)
             .Concat(shard.PendingDrops).Except(next.PendingDrops).ToList();

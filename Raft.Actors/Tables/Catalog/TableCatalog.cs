@@ -38,8 +38,7 @@ internal sealed record TableCatalog(
     /// </summary>
     public ImmutableArray<string> PendingDrops { get; init; } = [];
 
-    /// <summary>The stored names that a release has given up.</summary>
-    public ImmutableArray<Removal> Removals { get; init; } = [];
+    public Removals Removals { get; init; } = Removals.None;
 
     /// <summary>Reads a catalog. No bytes are the empty one.</summary>
     /// <exception cref="InvalidDataException">The bytes are anything else.</exception>
@@ -54,11 +53,11 @@ internal sealed record TableCatalog(
             PendingDrops = from.Texts(),
         };
         return !from.Complete ? throw new InvalidDataException("the catalog of its tables cannot be read")
-            : !catalog.PendingDrops.Any(Removal.IsOne) ? catalog
+            : !catalog.PendingDrops.Any(Removals.IsOwn) ? catalog
             : catalog with
             {
-                PendingDrops = catalog.PendingDrops.RemoveAll(Removal.IsOne),
-                Removals = [.. catalog.PendingDrops.Where(Removal.IsOne).Select(Removal.Read)],
+                PendingDrops = catalog.PendingDrops.RemoveAll(Removals.IsOwn),
+                Removals = Removals.Read(catalog.PendingDrops),
             };
     }
 
@@ -103,7 +102,7 @@ internal sealed record TableCatalog(
             .Number(ActivatedAt).Number(LastId))
         .List(Tables, (to, table) => to.Text(table.Name).Number(table.Id).Number(table.Revision))
         .List(Indexes, (to, index) => index.WriteTo(to)).List(Steps, (to, step) => step.WriteTo(to))
-        .Texts([.. PendingDrops, .. Removals.Select(one => one.Write())]).Written;
+        .Texts([.. PendingDrops, .. Removals.Write()]).Written;
 
     /// <summary>The next revision. Unchanged parts of the root must be the same objects as before.</summary>
     public TableCatalog Next(Shape root, IEnumerable<TableIndex> indexes)
@@ -135,7 +134,7 @@ internal sealed record TableCatalog(
             ActivatedAt = Revision + 1,
             Steps = Steps.AddRange(steps),
             PendingDrops = PendingDrops.RemoveAll(dropped.Contains),
-            Removals = RemovalsOutside(dropped),
+            Removals = Removals.Outside(dropped),
         };
 
         Shape Without(Shape shape, string path) => WithParts(shape, shape.PartsIn(path)
@@ -161,7 +160,7 @@ internal sealed record TableCatalog(
             Tables = [.. Tables.Where(table => !replaced.Contains(table.Name)), .. hidden.Tables],
             Indexes = [.. indexes, .. hidden.Indexes],
             Steps = [.. Steps.Select(step => steps.Find(step.Equals) ?? step)],
-            Removals = RemovalsOutside(replaced),
+            Removals = Removals.Outside(replaced),
         };
     }
 
@@ -170,7 +169,4 @@ internal sealed record TableCatalog(
         parts.ToImmutableArray() is var all && all.SequenceEqual(shape.Parts, ReferenceEquals)
             ? shape
             : shape with { Parts = all };
-
-    private ImmutableArray<Removal> RemovalsOutside(HashSet<string> erased) =>
-        Removals.RemoveAll(one => erased.Any(path => one.Path == path || IsBelow(one.Path, path)));
 }

@@ -136,10 +136,9 @@ internal sealed class DeclaredMigrations
     }
 
     /// <summary>The catalog in which a complete copy has replaced the old tables.</summary>
-    public TableCatalog Switch(TableCatalog catalog, int version, CopyPlace place) =>
-        Removals.Without(catalog, _schema.At(version)).Switch(
-            version, [.. Steps().Where(step => !catalog.HasSwitched(step.Version) && step.Version <= version)],
-            HiddenAt(catalog, version, place).Catalog);
+    public TableCatalog Switch(TableCatalog catalog, int version, CopyPlace place) => catalog.Switch(
+        version, [.. Steps().Where(step => !catalog.HasSwitched(step.Version) && step.Version <= version)],
+        HiddenAt(catalog, version, place).Catalog);
 
     /// <summary>The new tables up to a version, as this build has them at a place. It is thread-safe.</summary>
     public HiddenTables HiddenAt(TableCatalog catalog, int version, CopyPlace place)

@@ -120,11 +120,11 @@ internal static class SchemaFile
            let indexes = catalog.Indexes.Where(index => index.Table == part.Name)
                .OrderBy(index => index.Name, StringComparer.Ordinal).Select(LineOf)
            select line with { Below = [.. line.Below, .. indexes] },
-        .. catalog.Removals.IsEmpty ? [] : new SchemaLine[]
+        .. catalog.Removals.Paths.IsEmpty ? [] : new SchemaLine[]
         {
             new(Removed, "names", [],
             [
-                .. from path in catalog.Removals.Select(one => one.Path).Order(StringComparer.Ordinal)
+                .. from path in catalog.Removals.Paths.Order(StringComparer.Ordinal)
                    select new SchemaLine("removed", "name", [("path", SchemaLine.JsonOf(path))], []),
             ]),
         },
@@ -183,7 +183,7 @@ internal static class SchemaFile
 
         // The file has seen the releases in their order, so no name comes back by a rollback.
         var removals = lines.Where(line => line.Name == Removed).SelectMany(line => line.Below)
-            .Select(line => new Removal(line.Get("path", ""), Revision: 0, Version: 0));
+            .Select(line => line.Get("path", ""));
         ImmutableArray<TableIndex> indexes =
         [
             .. from table in lines.Where(line => line.Type == Shape.Map)
@@ -194,7 +194,7 @@ internal static class SchemaFile
                    Parent: line.Get<string?>("references", null)),
         ];
         return new TableSchema(root, indexes, [], [], version, []).IsSound()
-            ? At(version, root, indexes, steps) with { Removals = [.. removals] }
+            ? At(version, root, indexes, steps) with { Removals = new([.. removals], []) }
             : throw new InvalidOperationException("a name occurs twice, or a line is missing");
     }
 

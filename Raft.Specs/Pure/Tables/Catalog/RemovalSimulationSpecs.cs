@@ -180,7 +180,7 @@ public sealed class RemovalSimulationSpecs
             _removed.Remove(name);
             _dropped.Add(name);
             _led.Clear();
-            RollOut(_running with { Drops = null, Version = _version });
+            Return(_running with { Drops = null, Version = _version });
         }
 
         private string? Start(Code code)
@@ -206,8 +206,11 @@ public sealed class RemovalSimulationSpecs
             Note("a name after its rollback", _stored.Any(one =>
                 code.Has(one.Key) && one.Value < _step && !_running.Has(one.Key) && !_removed.Contains(one.Key)));
             _removed.RemoveWhere(code.Has);
-            _removed.UnionWith(_stored.Where(one => !code.Has(one.Key) && one.Value <= _firstSteps[code.Text])
-                .Select(one => one.Key));
+            _removed.UnionWith(
+                from one in _stored
+                where !code.Has(one.Key) && one.Value <= _firstSteps[code.Text]
+                where one.Key != Ping || code.Drops == Ping || code.Unrelated.Contains(Ping)
+                select one.Key);
             _led.Add(_running = code);
         }
 

@@ -26,20 +26,28 @@ public sealed class RemovalSpecs : TableBench
         Assert.Equal(40, Read(() => third[1].Bonus));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_release_that_lacks_a_name_and_has_a_later_one_has_given_it_up_without_a_line(bool leads)
+    [Fact]
+    public void A_new_release_that_lacks_a_name_has_removed_it_without_a_line()
     {
-        Deploy<Bare>((release, _) => release.Has<int, int>("later"));
-        if (leads)
-            FinishChores();
+        Deploy<Bare>();
+        FinishChores();
 
-        Deploy<Third>((release, _) => release.Has<int, int>("later"));
+        Deploy<Third>();
 
         Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
-        var first = Deploy<First>();
-        Assert.Equal(40, Read(() => first[1].Bonus));
+    }
+
+    [Fact]
+    public void After_the_rollback_of_a_removal_the_name_is_in_use_again()
+    {
+        Deploy<Second>((release, _) => release.Lacks("items.Bonus"));
+        FinishChores();
+        Deploy<First>();
+        FinishChores();
+
+        var next = Deploy<First>((release, _) => release.Has<int, int>("later"));
+
+        Assert.Equal(40, Read(() => next[1].Bonus));
     }
 
     [Fact]
@@ -54,61 +62,26 @@ public sealed class RemovalSpecs : TableBench
         Assert.Null(Engine.Mismatch);
     }
 
-    // In these three, the catalog has missed the release Third, as one from a backup can.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_release_that_the_catalog_has_missed_comes_back_if_it_precedes_the_removal(bool hasLowerVersion)
-    {
-        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
-        FinishChores();
-
-        var third = Deploy<Third>();
-
-        Assert.Null(Engine.Mismatch);
-        Assert.Equal(40, Read(() => third[1].Bonus));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void It_precedes_nothing_once_a_release_has_kept_the_removal_and_withdrawn_the_rest(bool hasLowerVersion)
-    {
-        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
-        Deploy<Second>((release, _) => Array.ForEach(["items.Bonus", "later"], release.Lacks));
-        FinishChores();
-
-        Deploy<Third>();
-
-        Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Nor_does_it_with_a_name_that_the_removing_release_did_not_have(bool hasLowerVersion)
-    {
-        Deploy<Second>(hasLowerVersion ? RemovesWithStep : RemovesWithTable);
-
-        Deploy<Fourth>();
-
-        Assert.StartsWith("'items.Bonus' was removed", Engine.Mismatch);
-    }
-
-    [Fact]
-    public void A_release_that_has_come_back_goes_on_after_the_switch_of_its_migration()
+    public void A_removal_can_be_rolled_back_around_a_switch_that_both_releases_have(bool switchesFirst)
     {
         Deploy<First>((release, _) => release.Has<int, int>("counts"));
         Deploy<First>(Migrating);
+        FinishChores();
         Deploy<Bare>((release, items) =>
         {
             Migrating(release, items);
             release.Lacks("items.Bonus");
         });
         FinishChores();
-        var first = Deploy<First>(Migrating);
+        if (switchesFirst)
+            Activate();
 
-        Activate();
+        var first = Deploy<First>(Migrating);
+        if (!switchesFirst)
+            Activate();
 
         Assert.Null(Engine.Mismatch);
         Assert.Equal(40, Read(() => first[1].Bonus));
@@ -134,22 +107,26 @@ public sealed class RemovalSpecs : TableBench
     public void The_catalog_and_a_declaration_keep_what_they_say_of_it()
     {
         Deploy<Second>((release, _) => release.Lacks("items.Bonus"));
+        FinishChores();
         Deploy<Third>((release, _) => release.Revives("items.Bonus"));
 
-        Assert.Equal([new Removal("items.Bonus", 3, Version: 1)], TableCatalog.Read(Engine.Catalog).Removals.ToList());
+        Assert.Equal(["items.Bonus"], TableCatalog.Read(Engine.Catalog).Removals.Paths.ToList());
         Assert.Equal(["items.Bonus"], TableSchema.Read(Engine.Schema.Write())!.Revived.ToList());
     }
 
-    private static void RemovesWithStep(OpenTables release, RaftTable items)
+    [Fact]
+    public void The_catalog_keeps_only_the_latest_releases()
     {
-        release.Lacks("items.Bonus");
-        release.Drops("unused");
-    }
+        foreach (var number in Enumerable.Range(0, Removals.MaxReleases))
+        {
+            Deploy<Bare>((release, _) => release.Lacks($"unused{number}"));
+            FinishChores();
+        }
 
-    private static void RemovesWithTable(OpenTables release, RaftTable items)
-    {
-        release.Lacks("items.Bonus");
-        release.Has<int, int>("later");
+        Deploy<First>();
+
+        Assert.Equal(Removals.MaxReleases, TableCatalog.Read(Engine.Catalog).Removals.Releases.Length);
+        Assert.Contains("Revive(\"items.Bonus\")", Engine.Mismatch);
     }
 
     private sealed record First(string Name, int Bonus = 0);
@@ -159,6 +136,4 @@ public sealed class RemovalSpecs : TableBench
     private sealed record Second(string Name, int Level = 0);
 
     private sealed record Third(string Name, int Level = 0, int Bonus = 0);
-
-    private sealed record Fourth(string Name, int Level = 0, int Bonus = 0, int Rank = 0);
 }

@@ -165,6 +165,7 @@ public sealed class CorrectionCheckSpecs : CorrectionBench
             release.Has<int, int>("counts");
             release.Follows(2);
         });
+        FinishChores();
 
         Assert.Contains("is for version 1", Invalid(At(1, insertion)));
         Assert.Contains("add 'version':2", Invalid(Line(insertion)));

@@ -41,6 +41,7 @@ internal sealed class JobRun
         var run = new JobRun(seed, trace);
         try
         {
+            run.Deploy(ForumRelease.Plain);
             run.Deploy(ForumRelease.WithJobs);
             for (var step = 0; step < Steps; step++)
                 run.Step(step < Steps / 8 ? 0 : run._random.Next(100));

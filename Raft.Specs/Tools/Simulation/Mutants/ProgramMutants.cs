@@ -1,5 +1,6 @@
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Tables;
+using Raft.Specs.Pure.Tables.Catalog;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
@@ -55,8 +56,18 @@ internal static class ProgramMutants
         // Until the switch, the old release finds every byte that nobody has changed.
         Of("Equals stands for the same stored value", nameof(RowConverter),
             "StoredJson.AreEqual(stored, visible, isExact: true)", "before.Equals(seen)"),
-        Of("a release that has come back cannot switch", nameof(DeclaredMigrations),
-            "Removals.Without(catalog, _schema.At(version))", "catalog"),
+        Of("the release from before a removal cannot return", nameof(Removals),
+            " || catalog.Removals.Knows(PrintOf(release))", ""),
+
+        // A reused name never brings old values back.
+        new("programs: a release that lacks a name removes nothing", nameof(Removals), "Since < later", "Since < 0")
+        {
+            Spec = nameof(RemovalSimulationSpecs),
+        },
+        new("programs: a rollback removes names", nameof(Removals), "Since < later", "Since < later || later > 0")
+        {
+            Spec = nameof(RemovalSimulationSpecs),
+        },
     ];
 
     private static Mutant Of(string name, string type, string original, string replacement) =>

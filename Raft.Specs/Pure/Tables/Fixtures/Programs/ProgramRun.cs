@@ -117,7 +117,7 @@ internal sealed class ProgramRun
         Deploy(old);
         if (_cluster.Leader.Engine.Mismatch is not { } why)
             Note(_mayHaveMissedOld ? "a full rollback after a restore" : "a full rollback");
-        else if (_mayHaveMissedOld && LineFor(old.Plan, next.Plan) is { } line && why.Contains(line))
+        else if (_mayHaveMissedOld && LinesFor(old.Plan, next.Plan).Any(why.Contains))
             Note("a rollback that needs a line");
         else
             throw new CheckFailed($"the previous release cannot return: {why}");
@@ -127,11 +127,11 @@ internal sealed class ProgramRun
     /// A release that the catalog has missed can have exactly the code of a later one that reuses a name, or renames a
     /// command. A node must refuse that code, and name the line that it needs.
     /// </summary>
-    private static string? LineFor(ReleasePlan old, ReleasePlan next) => (old.Edit, next.Edit) switch
+    private static string[] LinesFor(ReleasePlan old, ReleasePlan next) => (old.Edit, next.Edit) switch
     {
-        (_, Edit.Unrelated) => "Revive(",
-        (Edit.NewOnceCommand, Edit.NewOnceCommand) => "Unrelated(",
-        _ => null,
+        (_, Edit.Unrelated or Edit.Drop) => ["Revive("],
+        (_, Edit.NewOnceCommand) => ["Revive(", "Unrelated("],
+        _ => [],
     };
 
     /// <summary>
