@@ -101,7 +101,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
         _release.Jobs[TypeNames.KeyOf(typeof(TJob))] = new(
             job => (range((TJob)job) as TableRange<TBound, RaftItem<TKey, TRow>>)?.Scan
                 ?? throw new InvalidOperationException($"The range of {typeof(TJob).Name} must be one of a table"),
-            (job, key, row) => step((TJob)job, (TKey)key, (TRow)row), step.Method);
+            (job, key, row) => step((TJob)job, (TKey)key, (TRow)row), step);
     }
 
     /// <summary>Starts a job from the handler of another command. If that command fails, there is no job.</summary>

@@ -134,7 +134,7 @@ internal sealed class Corrector(
             else if (_request.Lines[0].IsUndo)
                 tables.Replace(row.Table, row.Name, old, StoredFormOf(row.Given, row.Table));
             else
-                row.Access.Set(row.Key, row.Value);
+                row.Access.Set(row.Key, row.Value, isExact: true);
         }
 
         tables.CheckReferences();

@@ -70,7 +70,10 @@ internal sealed class TableAccess(
 
     public object? Get(object key) => Look(Current, key).Old is { } found ? Give(Current, found) : null;
 
-    public void Set(object key, object row)
+    /// <param name="key">The key of the row.</param>
+    /// <param name="row">The row.</param>
+    /// <param name="isExact">True for a correction, which states the hidden values that the row keeps.</param>
+    public void Set(object key, object row, bool isExact = false)
     {
         ArgumentNullException.ThrowIfNull(row);
         var tables = ToChange();
@@ -98,7 +101,9 @@ internal sealed class TableAccess(
             throw tables.Fail(new($"a row of {Name} cannot be set: {problem}"));
         tables.Copying?.Written.Add((table, new(0, json, written)));
         tables.TablesUsed?.Add(Name);
-        tables.Writes(stored.Shape, old, row);
+        tables.Writes(stored.Shape, isExact || !tables.HasMetUnknown
+            ? null
+            : HiddenMark.In(row, written, table.Row, tables.Binding.Schema, converter is not null));
     }
 
     /// <param name="key">The key of the row.</param>
@@ -170,10 +175,12 @@ internal sealed class TableAccess(
     {
         var own = index.ValuesIn(shape).First()!;
         var stored = Array.Find(BoundIn(tables).Indexes, one => one.Index.Id == index.Id).Columns[0];
-        var json = Project(tables, StoredJson.BytesOf(value.First).ToArray(), new(stored, own), tables.MeetsHidden);
-        return release.Format.Read("", json, own.Source!) is var read && read.Value is not null
-            ? read.Value
-            : throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read {index.Name}: {read.Problem}"));
+        var (complete, shapes) = (StoredJson.BytesOf(value.First).ToArray(), new ShapePair(stored, own));
+        var json = Project(tables, complete, shapes, tables.MeetsHidden);
+        var (read, problem) = release.Format.Read("", json, own.Source!);
+        return read is not null
+            ? Watch(tables, read, shapes, () => complete, isConverted: false)
+            : throw tables.Fail(TableFailure.NeedsUpgrade($"this release cannot read {index.Name}: {problem}"));
     }
 
     /// <summary>A row as this form writes it, whatever nulls it has.</summary>
@@ -189,9 +196,7 @@ internal sealed class TableAccess(
     public object Give(TableTransaction tables, Row row)
     {
         tables.TablesUsed?.Add(Name);
-        return tables.IsInBackground || tables.Copying is not null || BoundIn(tables).Row.KnowsAll
-            ? RowIn(tables, row)
-            : Watch(tables, row);
+        return tables.Binding.KnowsUpTo is null ? RowIn(tables, row) : Watch(tables, BoundIn(tables), row);
     }
 
     public object RowIn(TableTransaction tables, Row row)
@@ -279,8 +284,16 @@ internal sealed class TableAccess(
         return to;
     }
 
-    private object Watch(TableTransaction tables, Row row) =>
-        tables.Hidden.Give(row, ConverterIn(tables) is null ? null : rowType, () => RowIn(tables, row));
+    private object Watch(TableTransaction tables, BoundTable table, Row row) => Watch(
+        tables, RowIn(tables, row), table.Row, () => table.Complete(TableRow.Of(row)), ConverterIn(tables) is not null);
+
+    private static object Watch(
+        TableTransaction tables, object value, ShapePair shapes, Func<ReadOnlyMemory<byte>> complete, bool isConverted)
+    {
+        if (tables is { IsInBackground: false, Copying: null, Binding.KnowsUpTo: not null })
+            tables.Origins.Add(() => HiddenMark.In(value, complete(), shapes, tables.Binding.Schema, isConverted));
+        return value;
+    }
 
     public TableTransaction ToChange()
     {

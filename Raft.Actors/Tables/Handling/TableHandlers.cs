@@ -112,9 +112,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
 
     public ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written)
     {
-        Current?.Writes(release.ShapeOf(message.GetType()), null, message);
         if (Current is not { } tables)
             return written;
+        tables.Writes(release.ShapeOf(message.GetType()), tables.HasMetUnknown ? HiddenMark.NoneIn(message) : null);
         return (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write();
     }
 
@@ -150,7 +150,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var work = scope.PendingWork;
-        (tables.HandlerCode, tables.CommandName) = (handler.Code, message.Name);
+        tables.CommandName = message.Name;
+        tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
         tables.ThrowIfFailed();
         if (scope.Missing is { } caught)
@@ -178,7 +179,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             using var own =
                 new TableScope(Handlers, tables, work, scope.Context) { Stamp = scope.Stamp, Leader = scope.Leader };
             var handler = Handlers.OfCommand(variant.Name)!;
-            handler.Run(Read(tables.Binding, MessageKind.Command, variant, handler.Type));
+            var read = Read(tables.Binding, MessageKind.Command, variant, handler.Type);
+            tables.Runs(handler.Code, read);
+            handler.Run(read);
         });
 
     // A name without a handler could be anything, and would become a series of the metric.

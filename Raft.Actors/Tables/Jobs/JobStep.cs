@@ -41,9 +41,9 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
         var range = declared.RangeIn(release, tables, command);
         if (range.Table != table)
             throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has {range.Table.Name}");
-        tables.HandlerCode = declared.Code;
         return new VisitedRows(tables, range, job).Plan(row =>
         {
+            tables.Runs(declared.Code, command);
             declared.Step(command, table.KeyIn(tables, row), table.Give(tables, row));
             Settle();
         });

@@ -1,88 +1,76 @@
-using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Marked = (object Record, Raft.Actors.Machines.HiddenMark? Mark);
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Tells the copy of a record from a new one of the same type. A copy shares a string or another object with the
-/// original, while those of a new record come from the command. Or it has all values of the original that no
-/// <c>with</c> in the handler replaces.
+/// Decides whether a written record gets the hidden values that it would have if the release knew them. It may be new,
+/// or come from any record of its type that the handler has read, unless its identity or the handler's code rules that
+/// out. Each origin that remains must have the hidden values of the place where the record is stored.
 /// </summary>
-/// <param name="handler">The code of the handler, or null.</param>
-internal sealed class RecordOrigins(MethodInfo? handler)
+/// <param name="handler">The handler, or null if it is not known.</param>
+/// <param name="message">Its command or job, or null.</param>
+internal sealed class RecordOrigins(Delegate? handler, object? message)
 {
-    private readonly HashSet<object> _members = new(ReferenceEqualityComparer.Instance);
+    // Nothing is searched before a row with a hidden value turns up.
+    private readonly Queue<Func<IEnumerable<Marked>>> _unsearched = new([() => HiddenMark.NoneIn(message)]);
+    private readonly Dictionary<object, HashSet<HiddenMark?>> _read = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>The originals by their types, in sets that take a copy for its original.</summary>
-    private readonly Dictionary<Type, HashSet<object>> _originals = [];
+    /// <summary>The originals by their types, in maps that take a copy for its original.</summary>
+    private readonly Dictionary<Type, Dictionary<object, HashSet<HiddenMark?>>> _originals = [];
 
-    /// <summary>The types that a migration has replaced before the handler got their row.</summary>
-    private readonly HashSet<Type> _unseen = [];
+    private HandlerCode Code => field ??= new(handler);
 
-    /// <summary>Notes the records of a type in a row.</summary>
-    public void Add(object row, Type type)
+    /// <summary>The handler gets some records.</summary>
+    public void Add(Func<IEnumerable<Marked>> records) => _unsearched.Enqueue(records);
+
+    /// <summary>The path of a hidden value that some written records may lose or get wrongly, or null.</summary>
+    public string? DoubtAbout(IEnumerable<Marked> written)
     {
-        var found = RecordsIn(row).Where(type.IsInstanceOfType).ToList();
-        if (found is [])
-            _unseen.Add(type);
-        _members.UnionWith(found.SelectMany(ObjectsOf));
-        found.ForEach(record => OriginalsOf(record.GetType()).Add(record));
-    }
-
-    /// <summary>Whether a row or a message may contain the copy of a noted record of a type.</summary>
-    public bool MayBeCopied(object value, Type type) => _unseen.Contains(type) || CopiesIn(value, type).Any();
-
-    /// <summary>Whether each record that may be a copy by some other origins is as likely one by these.</summary>
-    public bool Explains(RecordOrigins other, object value, Type type) => other._unseen.Contains(type)
-        ? MayBeCopied(value, type)
-        : other.CopiesIn(value, type).All(record => other.IsClone(record) ? IsClone(record) : MayBeCopy(record));
-
-    private IEnumerable<object> CopiesIn(object value, Type type) =>
-        RecordsIn(value).Where(type.IsInstanceOfType).Where(MayBeCopy);
-
-    private bool MayBeCopy(object record) => ObjectsOf(record).Any(_members.Contains) || IsClone(record);
-
-    private bool IsClone(object record) => OriginalsOf(record.GetType()).Contains(record);
-
-    private HashSet<object> OriginalsOf(Type type) => _originals.TryGetValue(type, out var known)
-        ? known
-        : _originals[type] = handler is not null && WithExpressions.In(handler).KeptOf(type) is { } kept
-            ? new(new SameMembers(kept))
-            : new(ReferenceEqualityComparer.Instance);
-
-    // All empty strings, and all empty collections of a type, may be one object.
-    private static IEnumerable<object> ObjectsOf(object record) => ValuesOf(record).Where(value =>
-        !value.GetType().IsValueType && (value is not IEnumerable items || items.Cast<object>().Any()));
-
-    private static IEnumerable<object> ValuesOf(object value) => value switch
-    {
-        string or byte[] => [],
-        IEnumerable items => items.OfType<object>(),
-        _ when value.GetType() is var type && ValueComparer.IsOfDotNet(type) && !type.IsGenericType => [],
-        _ => StoredRecord.Of(value.GetType()).Members.Select(member => member.Field.GetValue(value)).OfType<object>(),
-    };
-
-    private static HashSet<object> RecordsIn(object root)
-    {
-        var (all, open) = (new HashSet<object>(ReferenceEqualityComparer.Instance), new Stack<object>([root]));
-        while (open.TryPop(out var value))
+        while (_unsearched.TryDequeue(out var records))
         {
-            foreach (var inner in value is Enum || !all.Add(value) ? [] : ValuesOf(value))
-                open.Push(inner);
+            foreach (var (record, mark) in records())
+            {
+                Note(_read, record, mark);
+                Note(OriginalsOf(record.GetType()), record, mark);
+            }
         }
 
-        return all;
+        return written.SelectMany(one => OriginsOf(one.Record)
+            .Where(origin => origin != one.Mark).Select(origin => (origin ?? one.Mark)!.Path)).FirstOrDefault();
     }
 
-    private sealed class SameMembers(StoredMember[] members) : IEqualityComparer<object>
+    private static void Note(Dictionary<object, HashSet<HiddenMark?>> marks, object record, HiddenMark? mark)
     {
-        bool IEqualityComparer<object>.Equals(object? one, object? other) => members.All(member =>
-            member.Field.FieldType.IsValueType
-                ? Equals(member.Field.GetValue(one), member.Field.GetValue(other))
-                : member.Field.GetValue(one) == member.Field.GetValue(other));
+        if (!marks.TryAdd(record, [mark]))
+            marks[record].Add(mark);
+    }
 
-        public int GetHashCode(object record) => members.Select(member => member.Field.GetValue(record))
+    private IEnumerable<HiddenMark?> OriginsOf(object record) =>
+        _read.TryGetValue(record, out var same) ? same
+        : !OriginalsOf(record.GetType()).TryGetValue(record, out var copied) ? [null]
+        : Code.MayCreate(record.GetType()) ? copied.Append(null)
+        : copied;
+
+    private Dictionary<object, HashSet<HiddenMark?>> OriginalsOf(Type type)
+    {
+        if (_originals.TryGetValue(type, out var originals))
+            return originals;
+        originals = new(Code.KeptOf(type) is { } kept ? new SameFields(kept) : ReferenceEqualityComparer.Instance);
+        foreach (var constant in Code.Constants(type))
+            Note(originals, constant, null);
+        return _originals[type] = originals;
+    }
+
+    private sealed class SameFields(FieldInfo[] fields) : IEqualityComparer<object?>
+    {
+        bool IEqualityComparer<object?>.Equals(object? one, object? other) => fields.All(field =>
+            field.FieldType.IsValueType
+                ? Equals(field.GetValue(one), field.GetValue(other))
+                : field.GetValue(one) == field.GetValue(other));
+
+        public int GetHashCode(object record) => fields.Select(field => field.GetValue(record))
             .Select(value => value is ValueType ? value.GetHashCode() : RuntimeHelpers.GetHashCode(value))
             .Aggregate(0, HashCode.Combine);
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Reflection;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -13,7 +12,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The tables and messages that the present handler has written.</summary>
     private readonly List<Shape> _written = [];
 
+    private (Delegate? Code, object? Message) _handler;
     private HiddenValues? _hidden;
+    private RecordOrigins? _origins;
     private ReferenceChecks? _references;
 
     /// <summary>The keys that it has removed although they had no row.</summary>
@@ -78,11 +79,14 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Whether the obstacle lasts until a migration has switched.</summary>
     public bool IsPaused { get; private set; }
 
-    /// <inheritdoc cref="RequestHandler.Code"/>
-    public MethodInfo? HandlerCode { get; set; }
-
     /// <summary>What the handler has met in tables whose stored properties its release does not all know.</summary>
-    public HiddenValues Hidden => _hidden ??= new(Binding.Schema, HandlerCode);
+    public HiddenValues Hidden => _hidden ??= new(Binding.Schema);
+
+    /// <summary>The records that it has read, if the release lacks any stored property.</summary>
+    public RecordOrigins Origins => _origins ??= new(_handler.Code, _handler.Message);
+
+    /// <summary>Whether a record that it writes may lose a hidden value, or get a wrong one.</summary>
+    public bool HasMetUnknown => _hidden?.Unknown is not null;
 
     /// <summary>What the changes so far must not have broken.</summary>
     public ReferenceChecks References => _references ??= new(this);
@@ -92,8 +96,10 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Collects the tables whose rows the handler reads or sets, or is null.</summary>
     public HashSet<string>? TablesUsed { get; set; }
 
-    /// <inheritdoc cref="HiddenValues.Meets"/>
-    public void MeetsHidden(Type record, string path) => Hidden.Meets(record, path);
+    public void MeetsHidden(Type _, string path) => Hidden.Met.Add(path);
+
+    /// <summary>The handler of a command begins, or the step of a job for one row.</summary>
+    public void Runs(Delegate? code, object message) => (_handler, _origins) = ((code, message), null);
 
     /// <summary>The handler reads a stored value. It may keep that value's faults, and pass them on.</summary>
     public void Inherits(IReadOnlyList<ValueFault> faults)
@@ -106,11 +112,10 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
 
     /// <summary>The handler sets a row of a table, starts a timer or emits an effect.</summary>
     /// <param name="own">The shape of that table or message in this release.</param>
-    /// <param name="replaced">The stored row that it replaces, or null.</param>
-    /// <param name="value">The row or the message.</param>
-    public void Writes(Shape own, Row? replaced, object value)
+    /// <param name="records">Its records as they are stored; or null if nothing is in doubt.</param>
+    public void Writes(Shape own, IEnumerable<(object, HiddenMark?)>? records)
     {
-        if (_hidden?.Copied(own, replaced, value) is { } path)
+        if (records is not null && Origins.DoubtAbout(records) is { } path)
             throw Fail(StoredJson.WouldLose(path));
         if (_written.Contains<Shape>(own, ReferenceEqualityComparer.Instance))
             return;
@@ -197,7 +202,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         (rows.Changes, _readRows, _readBytes, _passed) = (savepoint, 0, 0, 0);
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
-        (_hidden, _references, _missedRemovals, TablesUsed) = (null, null, null, null);
+        (_handler, _hidden, _origins) = (default, null, null);
+        (_references, _missedRemovals, TablesUsed) = (null, null, null);
     }
 
     /// <inheritdoc cref="ReferenceChecks.Settle"/>

@@ -8,7 +8,7 @@ internal sealed record RequestHandler(Type Type, Type Reply, Func<object, object
     private RequestShapes? _shapes;
 
     /// <summary>The user's method that handles a command, or null.</summary>
-    public System.Reflection.MethodInfo? Code { get; init; }
+    public Delegate? Code { get; init; }
 
     public RequestShapes ShapesIn(JsonFormat format) => _shapes ??= RequestShapes.Of(format, Type, Reply);
 }

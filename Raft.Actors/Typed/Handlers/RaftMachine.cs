@@ -258,7 +258,7 @@ public abstract class RaftMachine : IObjectMachine
     private void AddCommand<TCommand, TReply>(Delegate handler, Func<TCommand, TReply> run)
     {
         Handlers.AddCommand(
-            new(typeof(TCommand), typeof(TReply), command => run((TCommand)command)) { Code = handler.Method });
+            new(typeof(TCommand), typeof(TReply), command => run((TCommand)command)) { Code = handler });
         if (!KeepsReceipts && MemberMarks.WithInterfaces<RaftOnceAttribute>(typeof(TCommand)).Any())
             throw new InvalidOperationException(
                 $"{typeof(TCommand).Name} has [RaftOnce], which works only in a RaftTableMachine. Remove it, and keep "

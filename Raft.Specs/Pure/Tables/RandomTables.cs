@@ -161,7 +161,8 @@ internal sealed class RandomTables(int seed)
             var own = _read(row);
             try
             {
-                _items.Set(key, row);
+                // As a correction does, so that a new record keeps the values that its release lacks.
+                _items.Access.Set(key, row, isExact: true);
             }
             catch (CommandFailedException refused) when (!refused.IsTemporary)
             {

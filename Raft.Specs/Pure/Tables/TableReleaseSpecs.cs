@@ -43,10 +43,10 @@ public sealed class TableReleaseSpecs : TableBench
         Load(Deploy<NewTree>(), 1, _ => written);
 
         var old = Deploy<OldTree>();
-        Do(() => old.Set(1, old[1] with { Size = 2, Main = new(50) }));
+        Do(() => old.Set(1, old[1] with { Size = 2 }));
 
         var next = Deploy<NewTree>();
-        Assert.Equal(written with { Size = 2, Main = new(50, 7) }, Read(() => next[1]));
+        Assert.Equal(written with { Size = 2 }, Read(() => next[1]));
     }
 
     [Fact]

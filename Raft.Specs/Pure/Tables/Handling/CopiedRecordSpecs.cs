@@ -87,7 +87,7 @@ public sealed class CopiedRecordSpecs : TableBench
     }
 
     [Fact]
-    public void A_handler_can_update_one_row_and_create_the_next_also_if_they_have_no_text()
+    public void A_handler_that_also_creates_such_records_cannot_update_one_with_a_hidden_value()
     {
         var shifts = RollBack<Shift, OldShift>(new(8, 0, Pause: 1), items => add =>
         {
@@ -95,9 +95,49 @@ public sealed class CopiedRecordSpecs : TableBench
             items.Set(2, new(add.Number, 0));
         });
 
+        NeedsUpgrade(() => Send(new Add("", 16)));
+        Do(() => shifts.Remove(1));
+        Do(() => shifts.Set(1, new(8, 0)));
         Send(new Add("", 16));
 
         Assert.Equal(2, Read(() => shifts.Count));
+    }
+
+    [Fact]
+    public void A_job_updates_each_row_alone_also_if_nothing_tells_them_apart()
+    {
+        Load(Deploy<Shift>(), 3, key => new(8, 0, Pause: key));
+        Deploy<OldShift>((release, items) => release.Visits(
+            (EndAll _) => items.Seek(), (_, key, shift) => items.Set(key, shift with { End = 16 })));
+
+        Do(() => Machine.Starts(new EndAll()));
+        FinishChores();
+
+        var shifts = Deploy<Shift>();
+        Assert.Equal(
+            [new(8, 16, 1), new(8, 16, 2), new(8, 16, 3)], Read(() => shifts.Seek().Select(one => one.Value).ToList()));
+    }
+
+    [Fact]
+    public void A_timer_gets_no_copy()
+    {
+        Load(Deploy<Product>(), 2, key => new("tea", 5, Vat: 18 + key));
+        var items = Deploy<OldProduct>((release, _) => release.Does((Offer _) => { }));
+
+        Do(() => Machine.Later(new Offer(items[1])));
+
+        Assert.Contains("items.Vat", NeedsUpgrade(() => Do(() => Machine.Later(new Offer(items[2])))));
+    }
+
+    [Fact]
+    public void A_record_from_a_table_without_the_property_replaces_no_hidden_value()
+    {
+        RaftTable<int, OldShift> plans = null!;
+        Load(Deploy<Shift>((release, _) => plans = release.Has<int, OldShift>("plans")), 1, _ => new(8, 0, Pause: 1));
+        Load(plans, 1, _ => new(8, 0));
+        var items = Deploy<OldShift>((release, _) => plans = release.Has<int, OldShift>("plans"));
+
+        NeedsUpgrade(() => Do(() => items.Set(1, plans[1] with { End = items[1].End })));
     }
 
     [Fact]
@@ -132,6 +172,12 @@ public sealed class CopiedRecordSpecs : TableBench
 
     [RaftType("add")]
     private sealed record Add(string Name, int Number) : IRaftCommand;
+
+    [RaftType("offer")]
+    private sealed record Offer(OldProduct Product) : IRaftCommand;
+
+    [RaftType("end-all")]
+    private sealed record EndAll : IRaftJob;
 
     private sealed record OldProduct(string Name, decimal Price)
     {

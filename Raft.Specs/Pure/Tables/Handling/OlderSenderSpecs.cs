@@ -136,7 +136,9 @@ public sealed class OlderSenderSpecs : TableBench
         where TPay : IRaftCommand<int>
         where TRow : notnull
     {
-        Load(Deploy<TOld>((release, _) => release.On((Pay _) => 0)), 1, _ => row);
+        var old = Deploy<TOld>((release, _) => release.On((Pay _) => 0));
+        Do(() => old.Remove(1));
+        Load(old, 1, _ => row);
         return Deploy<TRow>((release, items) => release.On((TPay pay) =>
         {
             items.Set(1, change(pay, items[1]));

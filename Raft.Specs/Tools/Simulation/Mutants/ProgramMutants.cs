@@ -1,6 +1,7 @@
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Tables;
 using Raft.Specs.Pure.Tables.Catalog;
+using Raft.Specs.Pure.Tables.Handling;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
 
@@ -28,16 +29,19 @@ internal static class ProgramMutants
             "cause == EntryCause.Client && foreign?.Chosen", "cause == EntryCause.Tick && foreign?.Chosen"),
         Of("an old sender's default replaces a value", nameof(ForeignCommand),
             "Assumed.Count > 0 &&", "Assumed.Count < 0 &&"),
-        Of("a copied row loses a hidden value", nameof(HiddenValues),
-            "_origins.MayBeCopied(value, type)", "type == typeof(void)"),
-        Of("a copy without any text loses a hidden value", nameof(RecordOrigins),
-            "|| IsClone(record)", ""),
-        Of("a copy that replaces its only text loses a hidden value", nameof(RecordOrigins),
-            "KeptOf(type)", "KeptOf(typeof(object))"),
-        Of("a copy passes as an update of the row that it replaces", nameof(RecordOrigins),
-            "other.IsClone(record) ? IsClone(record) : MayBeCopy(record)", "MayBeCopy(record)"),
-        Of("a new row is taken for a copy", nameof(HiddenValues),
-            "_origins.MayBeCopied(value, type)", "type != typeof(void)"),
+        Of("a copied row loses a hidden value", nameof(RecordOrigins),
+            "origin != one.Mark", "origin is null && origin != one.Mark"),
+        OfCopies("a new record keeps the hidden values of the one that it replaces", nameof(RecordOrigins),
+            "copied.Append(null)", "copied"),
+        OfCopies("the copy of a constant passes as an update", nameof(RecordOrigins),
+            "Code.Constants(type)", "Code.Constants(type).Take(0)"),
+        OfCopies("items change places without their hidden values", nameof(HiddenMark), "++position", "position"),
+        OfCopies("the code behind an interface makes no copy", nameof(HandlerCode),
+            "_isUnknown ? []", "_isUnknown && record.IsValueType ? []"),
+        OfCopies("an iterator makes no copy", nameof(HandlerCode),
+            "method.IsConstructor && _created.Add(type)", "method.IsConstructor && _created.Add(type) && type.IsArray"),
+        OfCopies("a new row is taken for a copy", nameof(HandlerCode),
+            "!_cloned.Any(record.IsAssignableTo) ? null", "!_cloned.Any(record.IsAssignableTo) ? []"),
         Of("a null erases a value under another name", nameof(ForeignCommand),
             "return (isAsNew && gained.Exists(one => one.IsDefault))\n|| (", "return has is null && ("),
         Of("an old sender's default replaces a single value", nameof(ForeignCommand),
@@ -72,4 +76,7 @@ internal static class ProgramMutants
 
     private static Mutant Of(string name, string type, string original, string replacement) =>
         new($"programs: {name}", type, original, replacement) { Spec = nameof(ProgramSimulationSpecs) };
+
+    private static Mutant OfCopies(string name, string type, string original, string replacement) =>
+        Of(name, type, original, replacement) with { Spec = nameof(CopySimulationSpecs) };
 }

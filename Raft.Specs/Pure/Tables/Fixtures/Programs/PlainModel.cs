@@ -58,14 +58,15 @@ internal sealed record PlainModel(
         return WithRow(leader, to, Stored(leader, row));
     }
 
-    /// <summary>A row replaces all of another but its title. The leader must know all its values.</summary>
+    /// <summary>A row replaces all of another but its title, also the values that the leader lacks.</summary>
     public PlainModel CopyOver(ReleasePlan leader, ReleasePlan newest, int from, int to)
     {
-        var seen = leader.Row.View(Rows[from])!;
-        if (!JsonNode.DeepEquals(newest.Row.View(Rows[from]), newest.Row.View(seen)))
-            throw new CheckFailed($"the copy of {Rows[from].ToJsonString()} over the row {to} has lost a value");
-        seen[leader.Title.Name] = Rows[to][leader.Title.Name]!.DeepClone();
-        return Set(leader, leader, to, seen);
+        var copy = Rows[from].DeepClone();
+        copy[leader.Title.Name] = Rows[to][leader.Title.Name]!.DeepClone();
+        var next = Set(leader, leader, to, leader.Row.View(copy)!);
+        return JsonNode.DeepEquals(newest.Row.View(copy), newest.Row.View(next.Rows[to]))
+            ? next
+            : throw new CheckFailed($"the copy of {Rows[from].ToJsonString()} over the row {to} has lost a value");
     }
 
     public PlainModel Switch(ReleasePlan release, Flaw flaw)

@@ -56,15 +56,9 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
             model.Copy(leader, key, to, title));
     }
 
-    /// <summary>Of two rows with the same values, nothing tells which one a copy comes from.</summary>
-    public void CopyOver(GeneratedRelease newest, int from, int to)
-    {
-        if (CodeOf(from) != CodeOf(to))
-            Send("copy over", new GeneratedMachine.Copy(from, to, null, Replaces: true), typeof(bool), (model, _) =>
-                model.CopyOver(cluster.Leader.Machine.Plan, newest.Plan, from, to));
-
-        int? CodeOf(int key) => (int?)cluster.Latest.Rows.GetValueOrDefault(key)?["Code"];
-    }
+    public void CopyOver(GeneratedRelease newest, int from, int to) =>
+        Send("copy over", new GeneratedMachine.Copy(from, to, null, Replaces: true), typeof(bool), (model, _) =>
+            model.CopyOver(cluster.Leader.Machine.Plan, newest.Plan, from, to));
 
     public void Remove(int key) => Send(
         "remove", new GeneratedMachine.Remove(key), typeof(bool),
