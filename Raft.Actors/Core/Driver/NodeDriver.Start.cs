@@ -135,7 +135,7 @@ internal sealed partial class NodeDriver
             IsCompatible = member => Results?.IsCompatible(member) != false,
             KnowsAsMuch = member => Results?.KnowsAsMuch(member) != false,
             HasWrongClock = member => Abilities.PendingWork is not null && WallClock.IsWrong(member),
-            Holds = Succession?.Holds,
+            Holds = Succession?.Holds ?? _snapshots.Pause.Holds,
             LoadScaling = _effects.LoadScaling,
             Archived = _snapshots.Archive.Log,
             LostEnd = lost?.End ?? marked,

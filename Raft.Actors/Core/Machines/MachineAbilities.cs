@@ -26,6 +26,12 @@ internal sealed record MachineAbilities
     /// <summary>Whether it reads its snapshots back by itself. Null if it leaves that to the node.</summary>
     public Func<bool>? ChecksSnapshots { get; init; }
 
+    /// <summary>
+    /// Serializes the latest capture, which may share data with the state; or null. Any thread may call it, and it does
+    /// not throw. Otherwise the next command does this first, on the node's thread.
+    /// </summary>
+    public Action? FreezeCapture { get; init; }
+
     /// <summary>Runs commands before the leader appends them, or null.</summary>
     public IRehearsal? Rehearsal { get; init; }
 

@@ -21,17 +21,15 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
     where TAnswer : notnull
     where TState : notnull
 {
+    private static readonly bool IsImmutable = ImmutableTypes.Include(typeof(TState));
+
     private readonly TypedBytes _bytes;
     private readonly int _formatLevel;
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
-    private bool? _hasSecond;
-    private Action<string>? _warn;
-    private long _changes;
-
-    /// <summary>The path of a mutable object that a capture has shared with this machine, or null.</summary>
-    private volatile string? _shared;
+    private volatile bool _checksInPause;       // commands have changed a large capture during its check
+    private Image? _unfrozen;
 
     /// <summary>Creates a state machine that stores its types with System.Text.Json.</summary>
     /// <param name="json">
@@ -89,6 +87,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
     {
         Hashed = this as IHashedState,
         ChecksSnapshots = () => CreateEmpty() is not null,
+        FreezeCapture = IsImmutable ? null : FreezeCapture,
         KindOf = TypedBytes.NameIn,
         Types = SinceDefaults.Of(_bytes, typeof(TState), typeof(TCommand)),
         ReadRequest = request => request switch
@@ -140,9 +139,10 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
     protected virtual Func<TAnswer>? QueryInBackground(TQuery query) => null;
 
     /// <summary>
-    /// Captures the state. Return a deep copy or an immutable object: another thread writes it while the state
-    /// machine applies more commands. The snapshot replaces the log only if it reads back as an equal state. Mark a
-    /// field that is not part of the state, such as a cache or a metric, with <c>[JsonIgnore]</c>.
+    /// Captures the state. Commands wait while the result is serialized, unless its type is immutable. For a large
+    /// state, return a deep copy, so that they need not wait for its check too: the snapshot replaces the log only if
+    /// it reads back as an equal state. Mark a field that is not part of the state, such as a cache or a metric, with
+    /// <c>[JsonIgnore]</c>.
     /// </summary>
     protected abstract TState Capture();
 
@@ -178,7 +178,6 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
             throw new InvalidOperationException(
                 $"{GetType().Name} must override CreateEmpty, so that each snapshot is checked before it replaces the "
                 + "log. Return a new instance that shares no state, services or observers with this one");
-        _warn = warn;
         foreach (var doubt in _bytes.Format?.RisksOf(typeof(TState), typeof(TCommand), typeof(TAnswer)) ?? [])
             warn(doubt);
     }
@@ -211,7 +210,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         if (read.Value is not TCommand known)
             return read.IsUnknown ? throw read.UnreadableCommand() : TypedBytes.Refusal(read.Problem);
         _last = default;                        // the state may keep the command, and change it
-        Interlocked.Increment(ref _changes);
+        FreezeCapture();
         _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
         try
         {
@@ -241,17 +240,26 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         return null;
     }
 
-    IMachineImage IStateMachine.Capture() => new Image(this, Capture(), _capturesJson);
+    IMachineImage IStateMachine.Capture()
+    {
+        FreezeCapture();
+        var image = new Image(this);
+        _unfrozen = IsImmutable ? null : image;
+        return image;
+    }
 
     void IStateMachine.Restore(Stream image)
     {
         var read = StreamedState.Read(_bytes, image, typeof(TState));
         if (read.Value is not null && image.ReadByte() >= 0)
             read = new Decoded(null, "it has the timers or effects of a RaftMachine");
-        Interlocked.Increment(ref _changes);
+        FreezeCapture();
         Restore(read.Value is TState state ? state : throw read.UnreadableState());
         _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
+
+    /// <summary>Precedes each change of the state. A node has usually called it on another thread already.</summary>
+    private void FreezeCapture() => Volatile.Read(ref _unfrozen)?.Freeze();
 
     private bool HasSecondMachine()
     {

@@ -64,9 +64,6 @@ internal sealed class ValueComparer
     public static bool AreIdentical(object? one, object? other) =>
         new ValueComparer(true) { _isExact = true }.Compare(one, other) is null;
 
-    /// <summary>Whether an object has a setter, or is a collection that can grow.</summary>
-    public static bool IsMutable(object value) => ShapeOf(value.GetType()).IsMutable;
-
     /// <summary>What identifies the comparer of a collection, and whether it sorts.</summary>
     public static KeyComparer ComparerOf(object collection)
     {

@@ -20,7 +20,6 @@ public sealed class RaftSimulationSpecs : TestKit
     [InlineData(Mistake.LostField, "The snapshot lacks a part of the state")]
     [InlineData(Mistake.LocalAnswers, "Query does not depend on the state alone")]
     [InlineData(Mistake.QueryWrites, "Query changes the state")]
-    [InlineData(Mistake.SharedSnapshot, "What Capture returns changes")]
     [InlineData(Mistake.Throws, "Apply throws a KeyNotFoundException at Move { Name = ")]
     [InlineData(Mistake.Overdraft, "The invariant does not hold after Move { Name = ")]
     [Trait(SpecRun.Trait, SpecRun.All)]
@@ -30,6 +29,13 @@ public sealed class RaftSimulationSpecs : TestKit
 
         Assert.Contains(named, failure.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void An_image_that_changes_with_its_machine_is_found_and_named() => Assert.Contains(
+        "What Capture returns changes",
+        Assert.Throws<RaftSimulationException>(
+            () => RaftSimulation.Run(() => new OwnImage(), _ => new byte[1], _ => new byte[1], seeds: 200)).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.All)]
@@ -136,7 +142,6 @@ internal enum Mistake
     LostField,
     LocalAnswers,
     QueryWrites,
-    SharedSnapshot,
     Throws,
     Overdraft,
 }
@@ -190,7 +195,6 @@ internal sealed class Accounts(ActorSystem system, Mistake mistake)
 
     protected override AccountsState Capture() => mistake switch
     {
-        Mistake.SharedSnapshot => new AccountsState(_amounts, _moves),
         Mistake.UnorderedSnapshot => new AccountsState(new(_amounts), _moves),
         Mistake.LostField => new AccountsState(Sorted(), 0),
         _ => new AccountsState(Sorted(), _moves),
@@ -199,6 +203,21 @@ internal sealed class Accounts(ActorSystem system, Mistake mistake)
     protected override void Restore(AccountsState state) => (_amounts, _moves) = (state.Amounts, state.Moves);
 
     private Dictionary<string, long> Sorted() => new(_amounts.OrderBy(amount => amount.Key, StringComparer.Ordinal));
+}
+
+internal sealed class OwnImage : IStateMachine, IMachineImage
+{
+    private byte _count;
+
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => new[] { ++_count };
+
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => new[] { _count };
+
+    public IMachineImage Capture() => this;
+
+    public void Restore(Stream image) => _count = (byte)image.ReadByte();
+
+    public void WriteTo(Stream target) => target.WriteByte(_count);
 }
 
 internal sealed class Unwritable : IStateMachine, IMachineImage

@@ -8,7 +8,7 @@ namespace Raft.Actors.Driver;
 /// make a changed past final. These images are deleted as soon as they are open, so the snapshot and the log stay.
 /// </summary>
 internal sealed class DetachedBackups(
-    INodeState node, INodeThread thread, IImageStore images, ImageNumbers numbers, KeptSnapshots kept,
+    INodeState node, CapturePause pause, IImageStore images, ImageNumbers numbers, KeptSnapshots kept,
     SnapshotCallers ofSnapshots)
 {
     private const int MostCallers = 64;
@@ -45,7 +45,7 @@ internal sealed class DetachedBackups(
             return;
         }
 
-        thread.Background(
+        pause.Write(
             () =>
             {
                 var (length, checksum, small) = ImageCheck.Write(images, record, image, node.Machine);

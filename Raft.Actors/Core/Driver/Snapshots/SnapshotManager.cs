@@ -52,16 +52,20 @@ internal sealed class SnapshotManager
         _installer = new SnapshotInstaller(node, thread, images, open, _numbers, _warnings);
         _changes = new ChangeCommitter(node, thread, Rest, failure => _callers!.RefuseBackups(failure));
         Whole = new WholeImages(node, thread, () => Latest, _changes, images, _numbers, _warnings);
-        _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes);
+        Pause = new CapturePause(node, thread);
+        _writer = new SnapshotWriter(node, thread, images, _numbers, Kept, _changes, Pause);
         _sender = new ImageSender(node, thread, images, open, Whole);
         _callers = new SnapshotCallers(node, () => Latest, Whole);
-        _detached = new DetachedBackups(node, thread, images, _numbers, Kept, _callers);
+        _detached = new DetachedBackups(node, Pause, images, _numbers, Kept, _callers);
         _health = new SnapshotHealth(node, images, Kept, _pace, _changes, Whole, _installer);
         Archive = new LogArchive(node, thread, archive, images, _warnings);
     }
 
     /// <summary>The durable snapshots.</summary>
     public KeptSnapshots Kept { get; }
+
+    /// <summary>Keeps commands away from a capture that is not serialized yet.</summary>
+    public CapturePause Pause { get; }
 
     /// <summary>The images for followers and backups.</summary>
     public WholeImages Whole { get; }
@@ -157,7 +161,7 @@ internal sealed class SnapshotManager
     {
         _writer.HasAppliedMembers |= entry.Configuration is not null;
         _space.Measure();
-        if (_pace.IsDueAfter(entry, Latest))
+        if (Pause.AllowsAfter(entry, _pace.IsDueAfter(entry, Latest)))
             Advance(SnapshotReasons.Pace);
     }
 

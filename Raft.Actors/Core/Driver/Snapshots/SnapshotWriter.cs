@@ -10,7 +10,7 @@ namespace Raft.Actors.Driver;
 /// </summary>
 internal sealed class SnapshotWriter(
     INodeState node, INodeThread thread, IImageStore images, ImageNumbers numbers, KeptSnapshots kept,
-    ChangeCommitter changes)
+    ChangeCommitter changes, CapturePause pause)
 {
     /// <summary>Whether the node has applied a configuration since its start.</summary>
     public bool HasAppliedMembers { get; set; }
@@ -46,7 +46,7 @@ internal sealed class SnapshotWriter(
         var (image, written) = (changes.Capture(out var since), default((long, uint, ReadOnlyMemory<byte>)));
         var taken = kept.Describe(header, node.Ledger.TailAfter(index), numbers.Next(), since);
         var archive = extendArchive(index);
-        thread.Background(
+        pause.Write(
             () =>
             {
                 archive.Write();

@@ -79,10 +79,6 @@ internal sealed class StreamedState
             target.WriteByte(0);
     }
 
-    /// <summary>Returns the state that a node would read from these bytes.</summary>
-    public (object? Value, string Problem) ReadBack() =>
-        ReadBack(source => _format.Read(_measured.Name, source, _measured.Length, _declared));
-
     /// <summary>Reads an immutable state back item by item. Returns how it then differs, or null.</summary>
     /// <exception cref="UnrestorableStateException">It cannot be read.</exception>
     public string? DifferenceOnReading() =>
@@ -134,7 +130,7 @@ internal sealed class StreamedState
         }
 
         throw new UnrestorableStateException(
-            "the state changes while it is written. It must be immutable, or Capture must return a deep copy");
+            "the state changes while it is written. It must be immutable");
     }
 
     private (string, int, long, uint) WriteJson(Stream target)

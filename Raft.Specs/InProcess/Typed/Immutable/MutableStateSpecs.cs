@@ -93,17 +93,15 @@ public sealed partial class MutableStateSpecs
         typeof(RandomValues.Everything), typeof(Dictionary<string, Account[]>), typeof(KeyValuePair<int, byte[]>)));
 
     [Fact]
-    public void The_node_warns_of_a_limit_without_effect_a_shallow_capture_and_a_lost_command()
+    public void The_node_warns_of_a_limit_without_effect_and_a_lost_command()
     {
-        using var cluster = DiaryCluster.Of(
-            () => new Holder<List<Account>>([new()], copy: all => [.. all]), hocon: "raft.max-state-size = 1MiB");
+        using var cluster = DiaryCluster.Of(() => new Holder<int>(0), hocon: "raft.max-state-size = 1MiB");
 
         cluster.Snapshot(cluster.WaitForLeader());
         cluster.Follower().Group().Node.Tell(new Diary.Write(null!), ActorRefs.NoSender);
         cluster.Pass(1);
 
         Assert.Contains(cluster.Log, line => line.Contains("raft.max-state-size has no effect"));
-        Assert.Contains(cluster.Log, line => line.Contains("Capture does not copy List<Account>[…]"));
         Assert.Contains(cluster.Log, line => line.Contains("without a sender") && line.Contains("Write.Text is null"));
     }
 
