@@ -6,6 +6,9 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal interface IDescribedTypes
 {
+    /// <summary>Changes when <see cref="DescribeTypes"/> has more to say. It must be fast.</summary>
+    int Revision => 0;
+
     /// <summary>The shapes and defaults of this release; null if they are too large or cannot be described.</summary>
     byte[]? DescribeTypes();
 

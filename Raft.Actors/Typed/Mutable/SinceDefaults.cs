@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 
@@ -5,51 +6,65 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// The defaults of the <see cref="SinceAttribute"/> members in the state and the commands of a mutable state machine.
-/// With Akka's serialization, those of <see cref="AkkaDefaults"/> count too. The machine has no successor that
-/// could change one, so each edit counts as a change of its data.
+/// With Akka's serialization, those of <see cref="AkkaDefaults"/> and the <see cref="MissingMembers"/> count too. The
+/// machine has no successor that could change one, so each edit counts as a change of its data.
 /// </summary>
 internal sealed class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
     private const byte Format = 0x80;
+
+    // It ends the path of a default that matters only as long as stored data lacks the member.
+    private const char IfMissing = '?';
     private const int LongestValue = 100, MostBytes = 64 << 10;
 
     private readonly Dictionary<string, MemberDefault> _byStoredPath = [];
     private readonly HashSet<Type> _seen = [];
     private readonly TypedBytes _bytes;
+    private readonly MissingMembers? _missing;
 
-    private SinceDefaults(TypedBytes bytes) => _bytes = bytes;
+    private SinceDefaults(TypedBytes bytes, MissingMembers? missing) => (_bytes, _missing) = (bytes, missing);
+
+    public int Revision => Missing.Count;
 
     private JsonFormat Json => _bytes.Format!;
 
-    /// <summary>Returns null if there is no such member.</summary>
-    public static SinceDefaults? Of(TypedBytes bytes, Type state, Type command)
+    private ImmutableDictionary<string, MemberDefault> Missing =>
+        _missing?.Found ?? ImmutableDictionary<string, MemberDefault>.Empty;
+
+    /// <summary>Returns null if there can be no such member.</summary>
+    public static SinceDefaults? Of(TypedBytes bytes, Type state, Type command, MissingMembers? missing = null)
     {
         using var culture = InvariantScope.Begin();
-        var defaults = new SinceDefaults(bytes);
+        var defaults = new SinceDefaults(bytes, missing);
         if (bytes.HasJson)
         {
             defaults.Visit(state, "state");
             defaults.Visit(command, "command");
         }
 
-        foreach (var (path, one) in bytes.Akka is { } akka ? AkkaDefaults.Of(akka, state, command) : [])
+        foreach (var (_, path, one) in bytes.Akka is { } akka ? AkkaDefaults.Of(akka, state, command) : [])
             defaults._byStoredPath[path] = one;
-        return defaults._byStoredPath.Count == 0 ? null : defaults;
+        return defaults._byStoredPath.Count == 0 && missing is null ? null : defaults;
     }
 
     public byte[]? DescribeTypes() => _byStoredPath.Where(one => one.Value.IsUsed)
+        .Concat(Missing.Where(one => _byStoredPath.GetValueOrDefault(one.Key) is not { IsUsed: true })
+            .Select(one => KeyValuePair.Create(one.Key + IfMissing, one.Value)))
         .Aggregate(new CompactWriter().Byte(Format), (to, one) => to.Text(one.Key).Text(one.Value.Json))
         .Written is { Length: <= MostBytes } written ? written.ToArray() : null;
 
-    public ITypeChanges? ChangesSince(byte[] description)
+    public ITypeChanges ChangesSince(byte[] description) => new Changes(this, description);
+
+    private string? EditSince(byte[] description)
     {
         var from = new CompactReader(description);
         for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
         {
             var (path, first) = (from.Text(), from.Text());
-            if (_byStoredPath.TryGetValue(path, out var own) && own.IsEditOf(first))
-                return new Edit($"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}");
+            var own = _byStoredPath.GetValueOrDefault(path) ?? Missing.GetValueOrDefault(path.TrimEnd(IfMissing));
+            if (own?.IsEditOf(first) == true)
+                return $"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}";
         }
 
         return null;
@@ -117,8 +132,11 @@ internal sealed class SinceDefaults : IDescribedTypes
         }
     }
 
-    private sealed record Edit(string Edits) : ITypeChanges
+    /// <summary>The replay can find more members missing, so the edits are complete only after it.</summary>
+    private sealed class Changes(SinceDefaults now, byte[] description) : ITypeChanges
     {
+        public string? Edits => now.EditSince(description);
+
         public string? Additions => null;
 
         public Func<bool> Capture(IEnumerable<ReadOnlyMemory<byte>> payloads) => () => true;

@@ -25,6 +25,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
 
     private readonly TypedBytes _bytes;
     private readonly int _formatLevel;
+    private readonly MissingMembers? _missing;
     private (ReadOnlyMemory<byte> Bytes, Decoded Command) _last;
     private (ReadOnlyMemory<byte> Bytes, Decoded Query) _asked;
     private bool _capturesJson;
@@ -67,6 +68,8 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         _bytes = bytes;
         _capturesJson = !bytes.HasAkka;
         _formatLevel = bytes.Check(typeof(TCommand), typeof(TQuery), typeof(TAnswer), typeof(TState));
+        if (bytes.Akka is { } akka)
+            bytes.OnStoredAkkaJson = (_missing = new(akka)).FindIn;
     }
 
     /// <summary>
@@ -89,7 +92,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         ChecksSnapshots = () => CreateEmpty() is not null,
         FreezeCapture = IsImmutable ? null : FreezeCapture,
         KindOf = TypedBytes.NameIn,
-        Types = SinceDefaults.Of(_bytes, typeof(TState), typeof(TCommand)),
+        Types = SinceDefaults.Of(_bytes, typeof(TState), typeof(TCommand), _missing),
         ReadRequest = request => request switch
         {
             Protocol.ClientCommand sent => _bytes.Read(sent.Command, typeof(TCommand)).Value,

@@ -23,7 +23,7 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private bool _isUnsaved;                    // the difference
     private bool _isDisputed;
     private int _restores;
-    private Lazy<byte[]?>? _described;
+    private (int Revision, byte[]? Shapes)? _described;
     private (long Entries, long Bytes) _replayed;
 
     /// <summary>The problem <c>replay-differs</c>, or null.</summary>
@@ -53,7 +53,16 @@ internal sealed class ReplayGuard(INodeState node, INodeThread thread, INodeEffe
     private bool Stops => _digest is { IsDisputed: false } && node.Settings.OnReplayChange == ReplayChangeAction.Stop;
 
     /// <summary>The types of this release.</summary>
-    private byte[]? Shapes => (_described ??= new(DescribeTypes())).Value;
+    private byte[]? Shapes
+    {
+        get
+        {
+            var revision = node.Abilities.Types?.Revision ?? 0;
+            if (_described?.Revision != revision)
+                _described = (revision, DescribeTypes());
+            return _described.Value.Shapes;
+        }
+    }
 
     private bool IsHashSlow => node.Abilities.Immutable is not null;
 

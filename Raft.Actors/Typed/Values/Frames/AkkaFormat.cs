@@ -23,7 +23,8 @@ namespace Raft.Actors.Machines;
 /// </remarks>
 internal sealed class AkkaFormat
 {
-    private const int JsonId = 1;
+    public const int JsonId = 1;
+
     private const byte HasZeros = (byte)'\n';
 
     // The text is from Newtonsoft.Json, which has no type or code for this failure.

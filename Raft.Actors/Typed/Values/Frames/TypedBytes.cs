@@ -96,6 +96,9 @@ internal sealed class TypedBytes
     /// <summary>The format of Akka's serialization, or null.</summary>
     public AkkaFormat? Akka => _akka;
 
+    /// <summary>Gets Akka's JSON of each stored command or state that was read, or null.</summary>
+    public Action<ReadOnlySpan<byte>>? OnStoredAkkaJson { get; set; }
+
     /// <summary>The first bytes of each frame with JSON.</summary>
     public static ReadOnlySpan<byte> JsonStart => [Version, sizeof(int), JsonId & 0xFF, JsonId >> 8, 0, 0];
 
@@ -378,6 +381,8 @@ internal sealed class TypedBytes
                 + "constructor of TypedMachine, and set FromAkka = true in the [RaftType] of each old command"),
             _ => _akka.Read(id, manifest, bytes, expected, purpose),
         };
+        if (id == AkkaFormat.JsonId && purpose == Purpose.Stored && value is not null)
+            OnStoredAkkaJson?.Invoke(bytes.Span);
         return new Decoded(value, problem)
         {
             IsUnknown = value is null,
