@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Client;
+using Raft.Actors.Hosting;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 using Raft.Testing;
 
 namespace Raft.Specs.InProcess.Typed.Mutable;
@@ -40,6 +42,30 @@ public sealed class EditedDefaultSpecs
             cluster.Restart(node);
             cluster.Advance(TimeSpan.FromSeconds(5));
         }
+    }
+
+    [Fact]
+    public async Task A_restored_backup_has_the_defaults_of_the_release_that_took_it()
+    {
+        using var folder = TempFolder.Create("mutable-defaults");
+        using var file = new MemoryStream();
+        using (var cluster = new RaftTestCluster(node => node.Start("till", () => new Till<First>(() => new())), 1))
+        {
+            var node = cluster.WaitForLeader();
+            cluster.Wait(ClientOf(node).Execute(new Go(), Patience));
+            using var taken = cluster.Wait(node.Group().Client.Backup(Patience));
+            await taken.WriteTo(file);
+        }
+
+        using var backup = Backup.Open(new MemoryStream(file.ToArray()));
+        await RaftOffline.Open(
+            "till", new RaftGroupOptions { Node = "a", DataFolder = folder },
+            node => node.Restore(backup, [new Member(new("a"), "127.0.0.1:1")]));
+
+        var wrong = await Assert.ThrowsAsync<RaftReplayException>(
+            () => RaftReplay.Verify(folder, "till", () => new Till<Edited>(() => new())));
+
+        Assert.Contains("Vat was 19, and is now 21", wrong.Message);
     }
 
     [Fact]
