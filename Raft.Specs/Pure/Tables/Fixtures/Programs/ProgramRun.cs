@@ -154,6 +154,9 @@ internal sealed class ProgramRun
 
     private void Deploy(GeneratedRelease release, Flaw flaw = Flaw.None, bool lacksNotes = false)
     {
+        // Relations change the catalog often, and replaying that is slow. The crashes still do it.
+        foreach (var node in _relations is null ? [] : _cluster.Nodes)
+            EngineCluster.Snapshot(node);
         Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes));
         Settle();
     }
