@@ -130,6 +130,7 @@ internal sealed class ProgramRun
     private static string[] LinesFor(ReleasePlan old, ReleasePlan next) => (old.Edit, next.Edit) switch
     {
         (_, Edit.Unrelated or Edit.Drop) => ["Revive("],
+        (_, Edit.ChangeUnit or Edit.ToUtc or Edit.Discard or Edit.ChangeKey) => ["Revive(\"command:"],
         (_, Edit.NewOnceCommand) => ["Revive(", "Unrelated("],
         _ => [],
     };
