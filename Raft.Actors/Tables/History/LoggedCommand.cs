@@ -59,6 +59,16 @@ internal sealed record LoggedCommand(
            select row,
     ];
 
+    /// <summary>The application's job of which it is a step, or null.</summary>
+    public JobOrder? StepOf => Jobs is var (before, after)
+        ? before.ExceptBy(after.Select(ProgressOf), ProgressOf).Select(job => job.Order)
+            .FirstOrDefault(order => order!.Command == Name)
+        : null;
+
+    public IEnumerable<JobOrder> StartedJobs => OrdersOnlyIn(Jobs.After, Jobs.Before);
+
+    public IEnumerable<JobOrder> EndedJobs => OrdersOnlyIn(Jobs.Before, Jobs.After);
+
     /// <summary>The names of the rows that it has removed although they did not exist.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> MissedRemovals =>
         from change in Result.Rows.Zip(Old)
@@ -78,6 +88,20 @@ internal sealed record LoggedCommand(
         select MetaRows.KindOf(row) == MetaKind.Timer
             ? $"{(hasEnded ? "ended" : "started")} the timer {Encoding.UTF8.GetString(row.Name.Span[1..])}"
             : $"{(hasEnded ? "ended" : "emitted")} the effect {TypedBytes.NameIn(row.Value)}";
+
+    /// <summary>The running jobs of the application. Both lists are empty if it has changed none.</summary>
+    private (List<TableJob> Before, List<TableJob> After) Jobs =>
+        Array.FindIndex(Result.Rows, row => MetaRows.KindOf(row) == MetaKind.Jobs) is >= 0 and var at
+            ? (JobsIn(Old[at]), JobsIn(Result.Rows[at]))
+            : ([], []);
+
+    private static (long Id, long RowsDone) ProgressOf(TableJob job) => (job.Order!.Id, job.RowsDone);
+
+    private static List<TableJob> JobsIn(Row? row) =>
+        row is { IsDeleted: false } ? [.. TableJob.ReadAll(row.Value).Where(job => job.Order is not null)] : [];
+
+    private static IEnumerable<JobOrder> OrdersOnlyIn(List<TableJob> some, List<TableJob> others) =>
+        some.Select(job => job.Order!).ExceptBy(others.Select(job => job.Order!.Id), order => order.Id);
 
     private static TableRow? RowOf(Row? row) => row is { IsDeleted: false } ? TableRow.Of(row) : null;
 

@@ -64,12 +64,24 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     // By the id of a table: the last result at which a version has changed the meaning of its rows.
     private readonly Dictionary<long, (long Position, string What)> _borders = [];
 
-    /// <summary>The number of chosen commands.</summary>
-    public long Count { get; private set; }
+    // By their ids: the running jobs that chosen commands have started.
+    private readonly SortedDictionary<long, JobOrder> _jobs = [];
+
+    private long _count;
+
+    /// <summary>Whether nothing is chosen so far, so that later results do not matter.</summary>
+    public bool IsEmpty => _count == 0 && _jobs.Count == 0;
 
     /// <summary>Takes the next result of the log, from the first chosen one up to its end.</summary>
+    /// <param name="command">The result.</param>
+    /// <param name="isChosen">Whether to take it back. The steps of a job follow its start instead.</param>
     public void Add(LoggedCommand command, bool isChosen)
     {
+        isChosen = command.StepOf is { } job ? _jobs.ContainsKey(job.Id) : isChosen;
+        foreach (var started in isChosen ? command.StartedJobs : [])
+            _jobs[started.Id] = started;
+        foreach (var ended in command.EndedJobs)
+            _jobs.Remove(ended.Id);
         NoteBorders(command.Before.Catalog, command.After.Catalog, command.Position);
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
@@ -81,7 +93,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 Missed = [.. command.MissedRemovals],
                 Receipt = command.Receipt,
             };
-            _notes.Add(Row.Key(TableHead.Meta, default, ++Count).With(step.Write()));
+            _notes.Add(Row.Key(TableHead.Meta, default, ++_count).With(step.Write()));
             foreach (var key in command.Rows.Select(row => KeyOf(row.Name)).Where(key => _notes.View.Find(key) is null))
                 _notes.Add(key.With(default));
         }
@@ -93,11 +105,17 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <summary>The chosen commands, the latest first. Enumerate them once, after the end of the log.</summary>
     /// <param name="end">The tables at that end.</param>
     /// <param name="shard">Their shard.</param>
+    /// <exception cref="InvalidDataException">A chosen job still runs there.</exception>
     public IEnumerable<UndoStep> Steps(RolledTables end, ShardHistory shard)
     {
+        if (_jobs.Values.FirstOrDefault() is { } job)
+            throw new InvalidDataException(
+                $"job {job.Id} of {job.Command} still runs where the log ends, so its later steps would stay. End it "
+                + $"with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log backup has "
+                + "its end");
         var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
         var references = new UndoneReferences(end, _notes);
-        for (var number = Count; number > 0; number--)
+        for (var number = _count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
             var obstacle = step.Rows.Select(row => LaterVersion(row, step.Position))

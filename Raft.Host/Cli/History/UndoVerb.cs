@@ -105,14 +105,23 @@ internal sealed class UndoVerb : Verb
             using var plan = new UndoPlan(folder.Files.Scratch);
             using var tables = new RolledTables(shard, shard.BackupUpTo(since), folder.Files);
             tables.RollTo(since);
-            tables.RollTo(until, command => plan.Add(command, IsChosen(command)));
-            tables.RollTo(plan.Count == 0 && _unitEndMs is null ? until : end, command =>
+            var (running, place) = (new HashSet<long>(), shard.Shard is null ? "" : $"{shard.Name}: ");
+            tables.RollTo(until, command =>
+            {
+                if (command.StepOf is { } job && running.Add(job.Id) && Matches(command))
+                    WriteError(line, $"{place}job {job.Id} of {job.Command} began before --from, so all its steps "
+                        + "stay. To take it back, include the command that has started it");
+                running.UnionWith(command.StartedJobs.Select(one => one.Id));
+                running.ExceptWith(command.EndedJobs.Select(one => one.Id));
+                plan.Add(command, IsChosen(command));
+            });
+            tables.RollTo(plan.IsEmpty && _unitEndMs is null ? until : end, command =>
             {
                 plan.Add(command, isChosen: false);
                 _justAfter += command.UtcMs > 0 && command.UtcMs < _unitEndMs && !command.IsBackground
-                    && command.Rows.Count > 0 && Matches(command) ? 1 : 0;
+                    && command.StepOf is null && (command.Rows.Count > 0 || command.StartedJobs.Any())
+                    && Matches(command) ? 1 : 0;
             });
-            var place = shard.Shard is null ? "" : $"{shard.Name}: ";
             foreach (var step in plan.Steps(tables, shard))
             {
                 folder.ThrowIfStopped();

@@ -353,6 +353,33 @@ public sealed class UndoSpecs : HistoryBench
         Assert.Equal([null, null, null], Undo().Select(one => one.Step.Obstacle));
     }
 
+    [Theory]
+    [InlineData(true, 7)]
+    [InlineData(false, 0)]
+    public void The_steps_of_a_job_are_taken_back_exactly_if_its_start_is(bool isStartChosen, int rows)
+    {
+        StartJob(Wrong);
+        var start = Index;
+        FinishChores();
+        Copy(10);
+
+        var steps = Folder.Undo(Stored.Shards[0], start - 1, one => (one.Position == start) == isStartChosen);
+
+        Assert.Equal(rows, Changes(steps).Count());
+    }
+
+    [Fact]
+    public void A_job_that_still_runs_is_refused_until_it_is_cancelled()
+    {
+        var job = StartJob(Wrong);
+        Request(TableRequestKind.Chore);
+        Assert.Contains($"--cancel-job {job.Id}", Refusal(() => Undo()));
+
+        Commit(JobMessages.Request(TableRequestKind.CancelJob, job.Id));
+
+        Assert.Equal(["1: 2 -> 1", "2: 3 -> 2", "3: 4 -> 3"], Changes(Undo()).Order());
+    }
+
     private static IEnumerable<string> Changes(List<(UndoStep Step, List<Correction> Lines)> steps) => steps
         .SelectMany(one => one.Lines).SelectMany(line => line.Rows)
         .Select(row => $"{row.Key}: {row.Before?.GetRawText()} -> {row.After?.GetRawText()}");
@@ -363,6 +390,17 @@ public sealed class UndoSpecs : HistoryBench
         var items = Deploy<TRow>();
         BackUp(0);
         return items;
+    }
+
+    private RaftJob StartJob(long seconds)
+    {
+        var items = Deploy<int>((release, table) =>
+            release.Visits((Raise _) => table.Seek(), (_, key, value) => table.Set(key, value + 1)));
+        Load(items, 7, key => key);
+        BackUp(0);
+        RaftJob job = null!;
+        DoAt(seconds, () => job = Machine.Starts(new Raise()));
+        return job;
     }
 
     private List<(UndoStep Step, List<Correction> Lines)> Undo(Action<LoggedCommand>? watch = null)
@@ -378,6 +416,9 @@ public sealed class UndoSpecs : HistoryBench
 
     [RaftType("pay")]
     private sealed record Pay([RaftOnce] int Id) : IRaftCommand<int>;
+
+    [RaftType("raise")]
+    private sealed record Raise : IRaftJob;
 
     private sealed record User([RaftIndex(Unique = true)] string Mail);
 
