@@ -31,6 +31,14 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
         }
     }
 
+    /// <summary>At the switch, the new tables get the used ids of their source, which no later release names.</summary>
+    public static void Carry(TableTransaction tables, Migration migration)
+    {
+        var used = Stored(tables, migration.Source.Name);
+        foreach (var target in migration.Targets.Where(one => Stored(tables, one.Name) < used))
+            tables.Rows.Put(RowOf(target.Name, used));
+    }
+
     public long Next()
     {
         var tables = table.ToChange();
@@ -79,6 +87,8 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     private static Row KeyOf(string name, long number = HighestId) =>
         MetaRows.Key(MetaKind.Sequence, number, Encoding.UTF8.GetBytes(name));
 
+    private static Row RowOf(string name, long used) => KeyOf(name).With(new CompactWriter(10).Number(used).Written);
+
     private static long Stored(TableTransaction tables, string name) =>
         new CompactReader(tables.Rows.Find(KeyOf(name))?.Value ?? default).Number();
 
@@ -126,7 +136,7 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
 
     private void Store(TableTransaction tables, long used)
     {
-        tables.Rows.Put(KeyOf(table.Name).With(new CompactWriter(10).Number(used).Written));
+        tables.Rows.Put(RowOf(table.Name, used));
         tables.CheckSize();
     }
 }

@@ -159,6 +159,8 @@ internal sealed class MigrationCopy(TableRelease release, TableTransaction table
     public void Switch(TableCatalog activated)
     {
         FunctionPrints.Record(tables, All);
+        foreach (var migration in All)
+            TableSequence.Carry(tables, migration);
         tables.SetJob(job, null);
         tables.SetCatalog(Migrations.Switch(activated, job.Version, job.Place!), hasBuiltIndexes: true);
     }

@@ -89,6 +89,24 @@ public sealed class SequenceSpecs : CorrectionBench
     }
 
     [Fact]
+    public void An_empty_table_keeps_its_sequence_under_a_new_name_when_its_migration_is_deleted()
+    {
+        Start();
+        Take(5);
+        Deploy(release => release.Copies(release.Had<long, int>(), [release.Has<long, int>("renamed")], (_, _) => { }));
+        Activate();
+        FinishChores();
+
+        Deploy(release =>
+        {
+            _ids = release.Numbers(_items = release.Has<long, int>("renamed"));
+            release.Follows(2);
+        });
+
+        Assert.Equal([6], Take(1));
+    }
+
+    [Fact]
     public void A_shard_has_its_own_ids_and_takes_imported_ones_only_below_the_first()
     {
         Start(first: 100);
