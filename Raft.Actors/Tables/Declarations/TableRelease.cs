@@ -172,6 +172,11 @@ internal sealed class TableRelease(Handlers handlers)
                 $"{step} names what this release still declares. Remove that. To use the name again, activate the drop "
                 + $"first, and then replace its line with Succeeds({step.Version})");
         Migrations.Close(schema, machine);
+        var unused = _revived.Except(schema.Stages.SelectMany(one => one.Root.WithPaths()).Select(one => one.Path));
+        Require(
+            !unused.Any(),
+            $"This release has no {unused.FirstOrDefault()}, so delete its line Revive. A later release that uses the "
+            + "name again would else get the old values.");
         return schema;
 
         TableSchema Stage(TableSchema? earlier, int begins)

@@ -51,6 +51,12 @@ public sealed class RemovalSpecs : TableBench
     }
 
     [Fact]
+    public void A_line_that_revives_a_name_goes_with_that_name() => Assert.Contains(
+        "has no items.Bonus, so delete its line Revive",
+        Assert.Throws<InvalidOperationException>(() => Deploy<Bare>((release, _) => release.Revives("items.Bonus")))
+            .Message);
+
+    [Fact]
     public void A_rollback_gives_up_nothing()
     {
         Deploy<Third>();
