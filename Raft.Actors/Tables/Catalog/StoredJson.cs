@@ -190,7 +190,7 @@ internal static class StoredJson
 
     public static CommandFailedException WouldLose(string hidden) => TableFailure.NeedsUpgrade(
         $"the command would lose the value of {hidden}, which the leader's release does not know. Deploy a release "
-        + "that has this property, or drop it and activate the drop");
+        + "that has this property, or give it up with Unrelated or an activated Drop");
 
     public static CommandFailedException Unknown(string path) =>
         TableFailure.NeedsUpgrade($"this node's release does not know {path}");

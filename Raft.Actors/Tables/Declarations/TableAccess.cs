@@ -68,7 +68,15 @@ internal sealed class TableAccess(
 
     public bool Contains(object key) => Look(Current, key).Old is not null;
 
-    public object? Get(object key) => Look(Current, key).Old is { } found ? Give(Current, found) : null;
+    public object? Get(object key)
+    {
+        var tables = Current;
+        if (Look(tables, key).Old is { } found)
+            return Give(tables, found);
+        if (IsWatched(tables))
+            tables.Origins.Misses();
+        return null;
+    }
 
     /// <param name="key">The key of the row.</param>
     /// <param name="row">The row.</param>
@@ -287,10 +295,13 @@ internal sealed class TableAccess(
     private object Watch(TableTransaction tables, BoundTable table, Row row) => Watch(
         tables, RowIn(tables, row), table.Row, () => table.Complete(TableRow.Of(row)), ConverterIn(tables) is not null);
 
+    private static bool IsWatched(TableTransaction tables) =>
+        tables is { IsInBackground: false, Copying: null, Binding.KnowsUpTo: not null };
+
     private static object Watch(
         TableTransaction tables, object value, ShapePair shapes, Func<ReadOnlyMemory<byte>> complete, bool isConverted)
     {
-        if (tables is { IsInBackground: false, Copying: null, Binding.KnowsUpTo: not null })
+        if (IsWatched(tables))
             tables.Origins.Add(() => HiddenMark.In(value, complete(), shapes, tables.Binding.Schema, isConverted));
         return value;
     }

@@ -27,11 +27,14 @@ internal sealed class HandlerCode
     private readonly HashSet<Type> _created = [], _cloned = [];
     private readonly HashSet<object> _held = new(ReferenceEqualityComparer.Instance);
     private readonly Queue<Action> _open = [];
+    private readonly bool _hasMissed;
     private bool _isUnknown;
 
     /// <param name="handler">The handler, or null if it is not known.</param>
-    public HandlerCode(Delegate? handler)
+    /// <param name="hasMissed">Whether it has looked for a row that does not exist.</param>
+    public HandlerCode(Delegate? handler, bool hasMissed)
     {
+        _hasMissed = hasMissed;
         try
         {
             Hold(handler);
@@ -72,7 +75,7 @@ internal sealed class HandlerCode
 
     private void Read(MethodBase method)
     {
-        foreach (var (code, token, _) in Instructions.In(method))
+        foreach (var (code, token, _) in _hasMissed ? Instructions.In(method) : MissBlocks.Without(method))
         {
             _isUnknown |= code == OpCodes.Calli;
             if (code.OperandType is not (OperandType.InlineMethod or OperandType.InlineField))

@@ -20,7 +20,21 @@ internal sealed class RecordOrigins(Delegate? handler, object? message)
     /// <summary>The originals by their types, in maps that take a copy for its original.</summary>
     private readonly Dictionary<Type, Dictionary<object, HashSet<HiddenMark?>>> _originals = [];
 
-    private HandlerCode Code => field ??= new(handler);
+    private HandlerCode? _code;
+    private bool _hasMissed;
+
+    private HandlerCode Code => _code ??= new(handler, _hasMissed);
+
+    /// <summary>The handler has found no row for a key, so more of its code may run.</summary>
+    public void Misses()
+    {
+        if (_hasMissed)
+            return;
+        (_hasMissed, _code) = (true, null);
+        _originals.Clear();
+        foreach (var (record, mark) in _read.SelectMany(one => one.Value, (one, mark) => (one.Key, mark)))
+            Note(OriginalsOf(record.GetType()), record, mark);
+    }
 
     /// <summary>The handler gets some records.</summary>
     public void Add(Func<IEnumerable<Marked>> records) => _unsearched.Enqueue(records);

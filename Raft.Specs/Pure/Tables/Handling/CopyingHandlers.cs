@@ -35,6 +35,9 @@ internal sealed class CopyingHandlers<T>(RaftTable<int, CopyingHandlers<T>.Order
         ["an update by a stored delegate"] = e => orders.Set(e.A, _rename(orders[e.A], e.Text)),
         ["an update in an iterator"] = e => orders.Set(e.A, Renamed(orders[e.A], e.Text).First()),
         ["the same items"] = e => Update(e.A, x => x with { Lines = [.. x.Lines] }),
+        ["an upsert"] = e => orders.Set(e.A, (orders.GetValueOrDefault(e.A) ?? Fresh(e)) with { Price = e.Number }),
+        ["an upsert with TryGetValue"] = e =>
+            orders.Set(e.A, (orders.TryGetValue(e.A, out var x) ? x : Fresh(e)) with { Price = e.Number }),
         ["a transfer"] = e =>
         {
             var (payer, payee) = (orders[e.A], orders[e.B]);
@@ -53,6 +56,13 @@ internal sealed class CopyingHandlers<T>(RaftTable<int, CopyingHandlers<T>.Order
     public Dictionary<string, Action<Edit>> Others => new()
     {
         ["a copy"] = e => orders.Set(e.C, orders[e.A]),
+        ["a new row after a miss"] = e =>
+        {
+            orders.Set(e.A, orders[e.A] with { Price = e.Number });
+            orders.Set(e.A, orders.GetValueOrDefault(e.C) ?? Rebuilt(orders[e.A]));
+        },
+        ["a new row for either of two reasons"] = e => orders.Set(
+            e.A, e.A >= 0 || !orders.TryGetValue(e.A, out var x) ? Rebuilt(orders[e.A]) : x with { Price = 1 }),
         ["a changed copy"] = e => orders.Set(e.C, orders[e.A] with { Name = e.Text }),
         ["a copy over a row"] = e => orders.Set(e.B, orders[e.A]),
         ["a copy with that row's text"] = e => orders.Set(e.B, orders[e.A] with { Name = orders[e.B].Name }),
@@ -104,6 +114,8 @@ internal sealed class CopyingHandlers<T>(RaftTable<int, CopyingHandlers<T>.Order
             Billing = JsonSerializer.Deserialize<Address>(JsonSerializer.Serialize(orders[e.A].Billing))!,
         }),
     };
+
+    private static Order Fresh(Edit e) => new(e.Text, 0, e.Address, e.Address, [], new(1, 1));
 
     private static Order Rebuilt(Order x) => new(x.Name, x.Price, x.Billing, x.Shipping, x.Lines, x.Spot);
 
