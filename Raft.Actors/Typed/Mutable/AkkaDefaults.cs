@@ -1,7 +1,3 @@
-using System.ComponentModel;
-using System.Globalization;
-using System.Reflection;
-using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
 namespace Raft.Actors.Machines;
@@ -9,33 +5,28 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// What the members of a machine's types get if Akka's JSON lacks them. It lacks those that were added later, and each
 /// zero, false or null. A parameter's default is a constant. An initializer may read a clock, so it counts only if it
-/// gives zero, if its member is marked, or if that member is among the <see cref="MissingMembers"/>.
+/// gives zero or if its member is marked. The <see cref="MissingMembers"/> cover the other initializers, and the
+/// classes that Akka cannot read from an empty object.
 /// </summary>
 internal static class AkkaDefaults
 {
     /// <summary>A generic type can name ever longer types.</summary>
     public const int MostTypes = 10_000;
 
-    private const BindingFlags AnyConstructor = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
-    private static readonly JsonSerializerSettings Replacing =
-        new() { ObjectCreationHandling = ObjectCreationHandling.Replace };
-
     /// <summary>The defaults by the names of their classes and members. Akka's JSON stores both.</summary>
-    public static IEnumerable<MissingMembers.Member> Of(AkkaFormat format, params Type[] roots)
+    public static IEnumerable<(string Path, MemberDefault Default)> Of(AkkaFormat format, params Type[] roots)
     {
         var open = new Stack<Type>(roots.SelectMany(Forms).Where(format.IsJsonType));
-        var (seen, found) = (open.ToHashSet(), new List<MissingMembers.Member>());
+        var (seen, found) = (open.ToHashSet(), new List<(string, MemberDefault)>());
         while (open.TryPop(out var type) && seen.Count <= MostTypes)
         {
             try
             {
-                var (record, members) = ContractOf(format, type);
-                var inner = members.Select(member => member.PropertyType!).Concat(type.GenericTypeArguments)
-                    .Append(type.GetElementType() ?? type);
+                var inner = PropertiesOf(ContractOf(format, type)).Select(member => member.PropertyType!)
+                    .Concat(type.GenericTypeArguments).Append(type.GetElementType() ?? type);
                 foreach (var next in inner.SelectMany(Forms).Where(seen.Add))
                     open.Push(next);
-                found.AddRange(DefaultsIn(record, members));
+                found.AddRange(DefaultsIn(format, type));
             }
             catch (Exception unusual) when (unusual is not OutOfMemoryException)
             {
@@ -46,24 +37,33 @@ internal static class AkkaDefaults
         return found;
     }
 
-    /// <summary>The same for one class, by the name that Akka's JSON has stored.</summary>
-    public static MissingMembers.Member[] OfClass(AkkaFormat format, string name)
+    /// <summary>The members of a class that Akka's JSON sets.</summary>
+    public static AkkaMember[] MembersOf(AkkaFormat format, Type type) =>
+        ContractOf(format, type) is { Converter: null } record
+            ? [.. from property in PropertiesOf(record)
+                  let member = new AkkaMember(format, record, property)
+                  where member.IsParameter || property.Writable
+                  select member]
+            : [];
+
+    /// <summary>Reads an object when it is needed. The result is null if its constructor refuses.</summary>
+    public static Lazy<object?> Reading(AkkaFormat format, string json, Type type) => new(() =>
     {
         try
         {
-            var (record, members) = ContractOf(format, Type.GetType(name, throwOnError: true)!);
-            return [.. DefaultsIn(record, members)];
+            return format.ValueOf(json, type);
         }
-        catch (Exception unusual) when (unusual is not OutOfMemoryException)
+        catch (Exception refused) when (refused is not OutOfMemoryException)
         {
-            return [];
+            return null;
         }
-    }
+    });
 
-    private static (JsonObjectContract?, IEnumerable<JsonProperty>) ContractOf(AkkaFormat format, Type type) =>
-        !IsForeign(type) && format.ContractOf(type) is JsonObjectContract record
-            ? (record, record.Properties.Where(member => member is { Ignored: false, Readable: true }))
-            : (null, []);
+    private static JsonObjectContract? ContractOf(AkkaFormat format, Type type) =>
+        IsForeign(type) ? null : format.ContractOf(type) as JsonObjectContract;
+
+    private static IEnumerable<JsonProperty> PropertiesOf(JsonObjectContract? record) =>
+        record?.Properties.Where(member => member is { Ignored: false, Readable: true }) ?? [];
 
     private static bool IsForeign(Type type) => type.Namespace?.Split('.')[0] is "System" or "Akka";
 
@@ -72,72 +72,15 @@ internal static class AkkaDefaults
         : declared.Namespace?.Split('.')[0] == "Akka" ? []
         : TypeNames.ConcreteTypes(declared);
 
-    private static IEnumerable<MissingMembers.Member> DefaultsIn(
-        JsonObjectContract? record, IEnumerable<JsonProperty> members)
+    private static IEnumerable<(string, MemberDefault)> DefaultsIn(AkkaFormat format, Type type)
     {
-        if (record is not { Converter: null })
-            yield break;
-        var (type, empty, other) = (record.UnderlyingType, Create(record, ValueOf), Create(record, ValueOf));
-        var isMadeUp = empty is null;
-        if (isMadeUp)
-            (empty, other) = (Create(record, AllAre(1)), Create(record, AllAre(2)));
-        foreach (var member in members)
+        var (empty, again) = (Reading(format, "{}", type), Reading(format, "{}", type));
+        foreach (var member in MembersOf(format, type))
         {
-            var argument = record.CreatorParameters.GetClosestMatchProperty(member.PropertyName!);
-            if (argument is null && (empty is null || other is null || !member.Writable))
+            if (member.DefaultIn(empty, again) is not { } found)
                 continue;
-            var value = ValueIn(empty);
-            var isSteady = ValueComparer.AreIdentical(value, ValueIn(other));
-            if (isMadeUp && !isSteady)
-                continue;                       // it may depend on the arguments
-            yield return new(member.PropertyName!, $"{type}.{member.PropertyName}", new(
-                $"{TypeNames.Show(type)}.{member.PropertyName}", value, JsonConvert.SerializeObject(value),
-                json => Read(json, member.PropertyType!))
-            {
-                IsUsed = argument is not null || Equals(value, JsonContracts.ZeroOf(member.PropertyType!))
-                    || (IsMarked(member) && isSteady),
-            });
-
-            object? ValueIn(object? created) =>
-                argument is null ? member.ValueProvider!.GetValue(created!) : ValueOf(argument);
-        }
-    }
-
-    private static bool IsMarked(JsonProperty member) => member.AttributeProvider?.GetAttributes(inherit: true)
-        .Any(one => one is SinceAttribute or DefaultValueAttribute) == true;
-
-    /// <summary>An object whose properties have their initial values, or null if its constructor refuses.</summary>
-    private static object? Create(JsonObjectContract record, Func<JsonProperty, object?> valueOf)
-    {
-        try
-        {
-            var arguments = record.CreatorParameters.Select(valueOf).ToArray();
-            return record.OverrideCreator?.Invoke(arguments)
-                ?? Activator.CreateInstance(record.CreatedType, AnyConstructor, null, arguments, null);
-        }
-        catch (Exception refused) when (refused is not OutOfMemoryException)
-        {
-            return null;
-        }
-    }
-
-    private static object? ValueOf(JsonProperty argument) =>
-        argument.DefaultValue ?? JsonContracts.ZeroOf(argument.PropertyType!);
-
-    private static Func<JsonProperty, object?> AllAre(int number) => argument =>
-        argument.PropertyType is { } type && (type.IsPrimitive || type == typeof(string) || type == typeof(decimal))
-            ? Convert.ChangeType(number, type, CultureInfo.InvariantCulture)
-            : ValueOf(argument);
-
-    private static object? Read(string json, Type type)
-    {
-        try
-        {
-            return JsonConvert.DeserializeObject(json, type, Replacing);
-        }
-        catch (Exception other) when (other is not OutOfMemoryException)
-        {
-            return null;
+            var isUsed = member.IsParameter || (found.IsSteady && (member.IsMarked || member.IsZeroIn(empty.Value!)));
+            yield return (member.Path, found with { IsUsed = isUsed });
         }
     }
 }

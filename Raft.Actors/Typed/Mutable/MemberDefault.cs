@@ -2,19 +2,18 @@ namespace Raft.Actors.Machines;
 
 /// <summary>What a member gets if stored data lacks it.</summary>
 /// <param name="Name">The member, for a message.</param>
-/// <param name="Value">The default.</param>
-/// <param name="Json">The same as text.</param>
-/// <param name="Read">Reads such a text of an earlier release; null if it does not fit the member's type.</param>
-internal sealed record MemberDefault(string Name, object? Value, string Json, Func<string, object?> Read)
+/// <param name="Json">The default as text.</param>
+/// <param name="IsMeantBy">Whether another text, which an earlier release has written, means the same value.</param>
+internal sealed record MemberDefault(string Name, string Json, Func<string, bool> IsMeantBy)
 {
     public const string Null = "null";
 
-    /// <summary>Whether data can lack the member, so that a later release must keep this default.</summary>
+    /// <summary>Whether a later release must keep this default.</summary>
     public bool IsUsed { get; init; } = true;
 
+    /// <summary>Whether the same data gets the same value each time, unlike with a clock or a new GUID.</summary>
+    public bool IsSteady { get; init; } = true;
+
     /// <summary>The JSON of one value can vary: its type gets or loses a member, or a converter adds a nonce.</summary>
-    public bool IsEditOf(string first) => Json != first && (first == Null || Json == Null
-        || (Read(first) is { } value
-            ? !ValueComparer.AreIdentical(value, Value)
-            : StorableTypes.IsAtom(Value!.GetType())));
+    public bool IsEditOf(string first) => Json != first && (first == Null || Json == Null || !IsMeantBy(first));
 }

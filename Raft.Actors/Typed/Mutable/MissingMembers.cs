@@ -1,45 +1,52 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The members that the stored data of one machine really lacks, with the values that they get instead. Akka's JSON
-/// names the class of each object, so this includes classes that no declared type leads to. Any thread may use it.
+/// The members that the stored data of one machine really lacks, with the values that Akka gives them when it reads
+/// that data. Akka's JSON names the class of each object, so this includes classes that no declared type leads to. A
+/// member whose value differs from object to object has no default to keep. Any thread may use this class.
 /// </summary>
 internal sealed class MissingMembers(AkkaFormat format)
 {
-    private readonly ConcurrentDictionary<string, Member[]> _byClass = new();
+    private readonly ConcurrentDictionary<string, StoredClass?> _byName = new();
     private ImmutableDictionary<string, MemberDefault> _found = ImmutableDictionary<string, MemberDefault>.Empty;
+    private int _revision;
 
-    /// <summary>By the paths of <see cref="AkkaDefaults"/>. It only grows, up to the members of the program.</summary>
+    /// <summary>The first value of each, by its path. It only grows, up to the members of the program.</summary>
     public ImmutableDictionary<string, MemberDefault> Found => Volatile.Read(ref _found);
+
+    /// <summary>Changes after <see cref="Found"/> has changed.</summary>
+    public int Revision => Volatile.Read(ref _revision);
 
     /// <summary>Goes through a command or a state that Akka's JSON has read.</summary>
     public void FindIn(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json, new() { MaxDepth = int.MaxValue });
-        var (outer, unseen) = (new Stack<List<Member>?>(), default(List<Member>));
+        var (outer, open) = (new Stack<OpenObject>(), default(OpenObject));
         try
         {
             while (reader.Read())
             {
                 if (reader.TokenType == JsonTokenType.StartObject)
                 {
-                    outer.Push(unseen);
-                    unseen = null;
+                    outer.Push(open);
+                    open = new((int)reader.TokenStartIndex, null, null);
                 }
                 else if (reader.TokenType == JsonTokenType.EndObject)
                 {
-                    foreach (var (_, path, value) in unseen ?? [])
-                        ImmutableInterlocked.TryAdd(ref _found, path, value);
-                    unseen = outer.Pop();
+                    if (open is { Type: { } type, Unseen: { Count: > 0 } missing })
+                        Note(missing, type, json[open.Start..(int)reader.BytesConsumed]);
+                    open = outer.Pop();
                 }
-                else if (reader.TokenType == JsonTokenType.PropertyName && unseen is not null)
+                else if (reader.TokenType == JsonTokenType.PropertyName && open.Unseen is { } unseen)
                     CrossOut(ref reader, unseen);
-                else if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("$type"u8))
-                    unseen = MembersOf(ref reader);
+                else if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("$type"u8)
+                    && reader.Read() && ClassOf(reader.GetString() ?? "") is { } stored)
+                    open = new(open.Start, stored.Type, [.. stored.Members]);
             }
         }
         catch (Exception unusual) when (unusual is JsonException or InvalidOperationException)
@@ -48,7 +55,7 @@ internal sealed class MissingMembers(AkkaFormat format)
         }
     }
 
-    private static void CrossOut(ref Utf8JsonReader name, List<Member> unseen)
+    private static void CrossOut(ref Utf8JsonReader name, List<AkkaMember> unseen)
     {
         for (var at = unseen.Count - 1; at >= 0; at--)
         {
@@ -57,18 +64,51 @@ internal sealed class MissingMembers(AkkaFormat format)
         }
     }
 
-    private List<Member> MembersOf(ref Utf8JsonReader reader)
+    /// <summary>Reads a copy of the object, because the machine may change its own.</summary>
+    private void Note(List<AkkaMember> missing, Type type, ReadOnlySpan<byte> stored)
     {
-        reader.Read();
-        var name = reader.GetString() ?? "";
-        if (_byClass.TryGetValue(name, out var known))
-            return [.. known];
-        var members = AkkaDefaults.OfClass(format, name);
-        if (_byClass.Count < AkkaDefaults.MostTypes)
-            _byClass[name] = members;
-        return [.. members];
+        missing.RemoveAll(IsSettled);
+        if (missing.Count == 0)
+            return;
+        var json = Encoding.UTF8.GetString(stored);
+        var (read, again) = (AkkaDefaults.Reading(format, json, type), AkkaDefaults.Reading(format, json, type));
+        foreach (var member in missing)
+        {
+            if (!Found.ContainsKey(member.Path) && member.DefaultIn(read, again) is { } value
+                && ImmutableInterlocked.TryAdd(ref _found, member.Path, value))
+                Interlocked.Increment(ref _revision);
+            else if (!IsSettled(member) && Found.TryGetValue(member.Path, out var first)
+                && member.DefaultIn(read)?.IsEditOf(first.Json) == true
+                && ImmutableInterlocked.TryUpdate(ref _found, member.Path, first with { IsUsed = false }, first))
+                Interlocked.Increment(ref _revision);
+        }
     }
 
-    /// <summary>A member by its name in the JSON, and by its path.</summary>
-    internal sealed record Member(string Name, string Path, MemberDefault Default);
+    /// <summary>Whether further objects can tell nothing new about a member.</summary>
+    private bool IsSettled(AkkaMember member) => Found.TryGetValue(member.Path, out var first)
+        && !(member.MayDependOnData && first is { IsSteady: true, IsUsed: true });
+
+    private StoredClass? ClassOf(string name)
+    {
+        if (_byName.TryGetValue(name, out var known))
+            return known;
+        try
+        {
+            var type = Type.GetType(name, throwOnError: true)!;
+            known = new(type, AkkaDefaults.MembersOf(format, type));
+        }
+        catch (Exception unusual) when (unusual is not OutOfMemoryException)
+        {
+            // Only a user's converter can read this class, and then it decides what is stored.
+        }
+
+        if (_byName.Count < AkkaDefaults.MostTypes)
+            _byName[name] = known;
+        return known;
+    }
+
+    private sealed record StoredClass(Type Type, AkkaMember[] Members);
+
+    /// <summary>An object of the JSON whose end the reader has not reached.</summary>
+    private readonly record struct OpenObject(int Start, Type? Type, List<AkkaMember>? Unseen);
 }

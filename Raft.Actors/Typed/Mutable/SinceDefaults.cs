@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
 
 namespace Raft.Actors.Machines;
 
@@ -9,13 +10,19 @@ namespace Raft.Actors.Machines;
 /// With Akka's serialization, those of <see cref="AkkaDefaults"/> and the <see cref="MissingMembers"/> count too. The
 /// machine has no successor that could change one, so each edit counts as a change of its data.
 /// </summary>
-internal sealed class SinceDefaults : IDescribedTypes
+internal sealed partial class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
     private const byte Format = 0x80;
 
     // It ends the path of a default that matters only as long as stored data lacks the member.
     private const char IfMissing = '?';
+
+    // It stands for the value of an initializer that is not steady. No JSON has this text.
+    private const string Unsteady = "?";
+    private const string UseConstant =
+        "replace the initializer by a constant and raise raft.replay.generation on all nodes, instead of a rollback";
+
     private const int LongestValue = 100, MostBytes = 64 << 10;
 
     private readonly Dictionary<string, MemberDefault> _byStoredPath = [];
@@ -25,7 +32,7 @@ internal sealed class SinceDefaults : IDescribedTypes
 
     private SinceDefaults(TypedBytes bytes, MissingMembers? missing) => (_bytes, _missing) = (bytes, missing);
 
-    public int Revision => Missing.Count;
+    public int Revision => _missing?.Revision ?? 0;
 
     private JsonFormat Json => _bytes.Format!;
 
@@ -43,15 +50,16 @@ internal sealed class SinceDefaults : IDescribedTypes
             defaults.Visit(command, "command");
         }
 
-        foreach (var (_, path, one) in bytes.Akka is { } akka ? AkkaDefaults.Of(akka, state, command) : [])
+        foreach (var (path, one) in bytes.Akka is { } akka ? AkkaDefaults.Of(akka, state, command) : [])
             defaults._byStoredPath[path] = one;
         return defaults._byStoredPath.Count == 0 && missing is null ? null : defaults;
     }
 
-    public byte[]? DescribeTypes() => _byStoredPath.Where(one => one.Value.IsUsed)
-        .Concat(Missing.Where(one => _byStoredPath.GetValueOrDefault(one.Key) is not { IsUsed: true })
-            .Select(one => KeyValuePair.Create(one.Key + IfMissing, one.Value)))
-        .Aggregate(new CompactWriter().Byte(Format), (to, one) => to.Text(one.Key).Text(one.Value.Json))
+    public byte[]? DescribeTypes() => Missing.Select(one => KeyValuePair.Create(one.Key + IfMissing, one.Value))
+        .Concat(_byStoredPath).Where(one => one.Value.IsUsed)
+        .Aggregate(
+            new CompactWriter().Byte(Format),
+            (to, one) => to.Text(one.Key).Text(one.Value.IsSteady ? one.Value.Json : Unsteady))
         .Written is { Length: <= MostBytes } written ? written.ToArray() : null;
 
     public ITypeChanges ChangesSince(byte[] description) => new Changes(this, description);
@@ -62,15 +70,30 @@ internal sealed class SinceDefaults : IDescribedTypes
         for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
         {
             var (path, first) = (from.Text(), from.Text());
-            var own = _byStoredPath.GetValueOrDefault(path) ?? Missing.GetValueOrDefault(path.TrimEnd(IfMissing));
+            var isMissing = path.EndsWith(IfMissing);
+            var own = isMissing ? Missing.GetValueOrDefault(path[..^1]) : _byStoredPath.GetValueOrDefault(path);
+            if (own is not null && first == Unsteady)
+                return $"stored data lacks {own.Name}, whose initializer gave it another value at each start: "
+                    + UseConstant;
             if (own?.IsEditOf(first) == true)
-                return $"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}";
+                return $"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}"
+                    + (isMissing ? $"; restore it, or, only if it comes from a clock, {UseConstant}" : "");
         }
 
         return null;
-
-        static string Short(string json) => json.Length > LongestValue ? $"{json[..LongestValue]}…" : json;
     }
+
+    private static string Short(string json)
+    {
+        var plain = AkkaDetails().Replace(json, "${kept}");
+        return plain.Length > LongestValue ? $"{plain[..LongestValue]}…" : plain;
+    }
+
+    /// <summary>The ID of an object, the wrapper of a number, and all of a type except its short name.</summary>
+    [GeneratedRegex("""
+        "\$id":"\d+",|\{"\$":"[IFM](?<kept>[^"]*)"\}|"\$type":"(?:\w+[.+])*(?<kept>\w+)[^"]*"
+        """)]
+    private static partial Regex AkkaDetails();
 
     private void Visit(Type declared, string path)
     {
@@ -122,9 +145,10 @@ internal sealed class SinceDefaults : IDescribedTypes
             var json = value is null || ValueComparer.IsDefaultArray(value)
                 ? MemberDefault.Null
                 : Encoding.UTF8.GetString(Json.WriteValue(value, member.PropertyType, refusesNull: false));
-            return new(
-                $"{TypeNames.Show(contract.Type)}.{member.Name}", value, json,
-                first => Json.Read("", Encoding.UTF8.GetBytes(first), member.PropertyType).Value);
+            return new($"{TypeNames.Show(contract.Type)}.{member.Name}", json, first =>
+                Json.Read("", Encoding.UTF8.GetBytes(first), member.PropertyType).Value is { } earlier
+                    ? ValueComparer.AreIdentical(earlier, value)
+                    : !StorableTypes.IsAtom(value!.GetType()));
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {

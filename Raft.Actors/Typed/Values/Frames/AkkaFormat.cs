@@ -63,6 +63,18 @@ internal sealed class AkkaFormat
     public bool IsJsonType(Type type) =>
         Usable(_system.Serialization.FindSerializerForType(type)) is NewtonSoftJsonSerializer;
 
+    /// <summary>Writes a part of a command or a state, whose class has a <see cref="ContractOf"/>.</summary>
+    public string TextOf(object part) => IsPlain(part.GetType())
+        ? JsonConvert.SerializeObject(part)
+        : Encoding.UTF8.GetString(
+            Serialization.WithTransport(_system, () => _json.Value!.Write(part, _json.Value.WithDefaults!))).TrimEnd();
+
+    /// <summary>Reads such a part, and ignores the members that its class no longer has. It may throw.</summary>
+    public object? ValueOf(string json, Type type) => IsPlain(type)
+        ? JsonConvert.DeserializeObject(json, type)
+        : Serialization.WithTransport(_system, () => _json.Value!.Read(
+            Encoding.UTF8.GetBytes(json), type, _json.Value.WithDefaults, DateParseHandling.None, isStrict: false));
+
     /// <summary>Writes an object. An answer gets exactly the bytes of Akka, because the nodes compare them.</summary>
     public (int Serializer, string Manifest, byte[] Bytes) Write(object value, bool isAnswer)
     {
@@ -102,6 +114,10 @@ internal sealed class AkkaFormat
                 + broken.Message.TrimEnd('.'));
         }
     }
+
+    /// <summary>Akka wraps some numbers with their type, but a default stays the same if its type gets wider.</summary>
+    private static bool IsPlain(Type type) =>
+        (Nullable.GetUnderlyingType(type) ?? type) is var plain && (plain.IsPrimitive || plain == typeof(decimal));
 
     /// <summary>Our own actor system refuses Akka's JSON at its port, but a machine's data needs it.</summary>
     private static bool IsStandIn(Serializer found) =>
@@ -159,19 +175,22 @@ internal sealed class AkkaFormat
             return Encoding.UTF8.GetBytes(text.ToString());
         }
 
-        public object? Read(ReadOnlyMemory<byte> bytes, Type type, IContractResolver? resolver, DateParseHandling dates)
+        public object? Read(
+            ReadOnlyMemory<byte> bytes, Type type, IContractResolver? resolver, DateParseHandling dates,
+            bool isStrict = true)
         {
             using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(bytes.Span)));
             reader.DateParseHandling = dates;
             using var nulls = new WrittenNulls(reader, bytes);
-            return Create(resolver).Deserialize(reader, type);
+            var serializer = Create(resolver);
+            serializer.MissingMemberHandling = isStrict ? MissingMemberHandling.Error : MissingMemberHandling.Ignore;
+            return serializer.Deserialize(reader, type);
         }
 
         private JsonSerializer Create(IContractResolver? resolver)
         {
             var serializer = JsonSerializer.CreateDefault(settings);
             serializer.Formatting = Formatting.None;
-            serializer.MissingMemberHandling = MissingMemberHandling.Error;
             serializer.ContractResolver = resolver ?? serializer.ContractResolver;
             return serializer;
         }

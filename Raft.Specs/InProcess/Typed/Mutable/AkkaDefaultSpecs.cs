@@ -36,10 +36,6 @@ public sealed class AkkaDefaultSpecs : TestKit
         Assert.Null(EditsOf<Stamped.Rev1, Stamped.Rev2>());
 
     [Fact]
-    public void A_constructor_that_needs_its_arguments_hides_no_edit() =>
-        Assert.Equal("the default of Rev1.Vat was 0, and is now 21", EditsOf<Strict.Rev1, Strict.Rev2>());
-
-    [Fact]
     public void A_member_can_be_added() => Assert.Null(EditsOf<Plain.Rev1, Plain.Rev5>());
 
     [Fact]
@@ -95,23 +91,6 @@ public sealed class AkkaDefaultSpecs : TestKit
         public sealed record Rev2(int Count)
         {
             public long Seconds { get; init; } = 2000;
-        }
-    }
-
-    private static class Strict
-    {
-        public sealed record Rev1(string Name)
-        {
-            public string Key { get; init; } = Name.Trim();
-
-            public int Vat { get; init; }
-        }
-
-        public sealed record Rev2(string Name)
-        {
-            public string Key { get; init; } = Name.Trim();
-
-            public int Vat { get; init; } = 21;
         }
     }
 

@@ -79,6 +79,17 @@ public sealed class MissingMemberSpecs : IDisposable
         Assert.Contains("Count was 0, and is now 1", _node.Group().Stopped.Exception?.ToString());
     }
 
+    [Fact]
+    public void Nor_can_one_that_only_a_snapshot_lacks_in_a_class_that_needs_its_arguments()
+    {
+        Add(new(null, "receipt"), hasSnapshot: true);
+
+        Sale.InitialCount = 1;
+        Deploy(vat: 19);
+
+        Assert.Contains("Copies was 0, and is now 1", _node.Group().Stopped.Exception?.ToString());
+    }
+
     private void Add(Sell command, bool hasSnapshot)
     {
         Assert.True(_cluster.Wait(Client.Execute(command, Calls.Limit)).IsCommitted);
@@ -121,6 +132,14 @@ public sealed class MissingMemberSpecs : IDisposable
         public bool ShouldSerializeVat() => Sale.HasVat || Vat != Sale.InitialVat;
     }
 
+    /// <summary>Only the state has it, and no command.</summary>
+    private sealed record Receipt(string Name)
+    {
+        public string Key { get; init; } = Name.Trim();
+
+        public int Copies { get; init; } = Sale.InitialCount;
+    }
+
     private sealed class Till(ActorSystem akka) : TypedMachine<Sell, string, long, List<Sell>>(akka)
     {
         private readonly Func<Till> _create = () => new(akka);
@@ -128,7 +147,7 @@ public sealed class MissingMemberSpecs : IDisposable
 
         protected override long Apply(CommandContext context, Sell command)
         {
-            _sales.Add(command);
+            _sales.Add(command.Other is string name ? new(null, new Receipt(name)) : command);
             return _sales.Count;
         }
 
