@@ -54,7 +54,7 @@ internal static class NodeRoutes
             (_, ["v1", "reset"]) => Json(ApiJson.Bodies.ResetBody),
             (_, ["v1", "hold"]) => Json(AspNetCore.AdminJson.Bodies.HoldBody),
             (_, ["v1", "tables"]) => Json(MachineJson.Bodies.TablesBody),
-            (_, ["v1", "indexes" or "fills", ..]) => Json(MachineJson.Bodies.TablesChangedBody),
+            (_, ["v1", "indexes" or "fills" or "jobs", ..]) => Json(MachineJson.Bodies.TablesChangedBody),
             ("GET", ["v1", "failures"]) => Json(MachineJson.Bodies.FailuresBody),
             (_, ["v1", "failures"]) => Json(MachineJson.Bodies.DismissedBody),
             (_, ["v1", "clock"]) => Json(MachineJson.Bodies.ClockBody),

@@ -47,6 +47,7 @@ public sealed class PlacedTablesSpecs
         Assert.Contains("no index", rebuild.Error);
         var drop = await set.Raft("tables", "--group", "bank-1", "--drop-index", "a:B,C");
         Assert.Matches("no index|finish the rollout", drop.Error);
+        Assert.Contains("no job 7", (await set.Online(1, "tables", "--group", "bank-1", "--cancel-job", "7")).Error);
 
         IRaftClient<Parcels> ClientOf(int host) => set.Shop[host].GetRequiredService<IRaftClient<Parcels>>();
 

@@ -32,7 +32,7 @@ public sealed class ForeignResponseSpecs : HttpFixture
     private static readonly string[] OfMachines =
     [
         "clock", "clock --reset", "failures", "failures --dismiss", "activate 2", "tables", "tables --drop-index a:B",
-        "export --output FILE", "correct FIX --reason test",
+        "tables --cancel-job 7", "export --output FILE", "correct FIX --reason test",
     ];
 
     private static IEnumerable<string> All => Looks.Concat(Reads).Concat(Writes).Append("hash");
