@@ -12,7 +12,7 @@ internal sealed class HistoryOracle(MemoryFolder folder, AppliedResults applied,
     private const int Tries = 6;
 
     /// <summary>So many results can have their time before a step of the clocks, and be applied after it.</summary>
-    private const long InFlight = 30;
+    private const long InFlight = 60;
 
     private readonly List<(long History, long UtcMs, long Acknowledged)> _moments = [];
     private readonly List<(long BeforeMs, long AfterMs, long Position)> _steps = [];
