@@ -11,7 +11,7 @@ public sealed class HistorySimulationSpecs
     public void Rolling_forward_gives_the_rows_of_the_nodes_or_a_true_refusal_and_undo_agrees_with_the_model()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(1, SpecRun.NightlySize(6, 200))))
+        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(1, SpecRun.NightlySize(10, 200))))
         {
             var plan = SimulatedMigrations.In(SimulationPlan.Draw(seed), seen, hasLogBackup: true);
             var failure = SimulationRun.Run(plan).Failure;
