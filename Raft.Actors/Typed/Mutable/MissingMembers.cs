@@ -71,7 +71,11 @@ internal sealed class MissingMembers(AkkaFormat format)
         if (missing.Count == 0)
             return;
         var json = Encoding.UTF8.GetString(stored);
-        var (read, again) = (AkkaDefaults.Reading(format, json, type), AkkaDefaults.Reading(format, json, type));
+        var read = AkkaDefaults.Reading(format, json, type);
+        // A part of it may refuse the null that it gets here for a reference to an object elsewhere.
+        if (!missing.Exists(member => member.MayDependOnData) && read.Value is null)
+            read = AkkaDefaults.Reading(format, json = "{}", type);
+        var again = AkkaDefaults.Reading(format, json, type);
         foreach (var member in missing)
         {
             if (!Found.ContainsKey(member.Path) && member.DefaultIn(read, again) is { } value

@@ -70,6 +70,16 @@ public sealed class MemberKindSpecs : TestKit
         Assert.Contains("Vat was 19, and is now 21", EditsOf<Rev3>(typeof(Guarded<>), [Tea, Meal], [Meal]));
 
     [Fact]
+    public void A_part_that_cannot_be_read_alone_hides_no_edit()
+    {
+        const string shared = """
+            "Part":{"Lines":null}
+            """;
+
+        Assert.Contains("Vat was 19, and is now 21", EditsOf<Rev3>(typeof(WithPart<>), [shared], [shared]));
+    }
+
+    [Fact]
     public void An_unsteady_initializer_is_refused_with_its_remedy_until_that_is_complete()
     {
         const string remedy = "another value at each start: replace the initializer by a constant and raise "
@@ -148,6 +158,14 @@ public sealed class MemberKindSpecs : TestKit
     private sealed class Plain<T>
         where T : IRelease
     {
+        public int Vat { get; set; } = T.Vat;
+    }
+
+    private sealed class WithPart<T>
+        where T : IRelease
+    {
+        public Guarded<Rev2>? Part { get; set; }
+
         public int Vat { get; set; } = T.Vat;
     }
 
