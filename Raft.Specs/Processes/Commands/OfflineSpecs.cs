@@ -140,6 +140,7 @@ public sealed class OfflineSpecs
         await cluster.Until("node-1 votes", async () =>
             (await CliRun.Run("members", "--nodes", cluster.Nodes)).Output.Contains(
                 $"node-1\t{cluster.PeerAddressOf(1)}\tvoter", StringComparison.Ordinal));
+        await cluster.Until("node-1 knows a leader", async () => (await cluster.Status(1))?.Leader is not null);
 
         Assert.Equal(2, unsure.Code);
         Assert.Contains("THIS CAN LOSE DATA", unsure.Error, StringComparison.Ordinal);
