@@ -38,7 +38,6 @@ internal static class MissBlocks
         && method.Module.ResolveMethod(
             one.Operand, method.DeclaringType!.GetGenericArguments(),
             method.IsGenericMethod ? method.GetGenericArguments() : null) is MethodInfo called
-        && called.DeclaringType?.BaseType == typeof(RaftTable)
-        && (called.Name == nameof(RaftTable<,>.TryGetValue)
-            || (called.Name == nameof(RaftTable<,>.GetValueOrDefault) && !called.ReturnType.IsValueType));
+        && called.DeclaringType is { Name: "RaftTable`2" } table && table.Assembly == typeof(MissBlocks).Assembly
+        && (called.Name == "TryGetValue" || (called.Name == "GetValueOrDefault" && !called.ReturnType.IsValueType));
 }

@@ -10,7 +10,7 @@ namespace Raft.Actors.Machines;
 /// With Akka's serialization, those of <see cref="AkkaDefaults"/> and the <see cref="MissingMembers"/> count too. The
 /// machine has no successor that could change one, so each edit counts as a change of its data.
 /// </summary>
-internal sealed partial class SinceDefaults : IDescribedTypes
+internal sealed class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
     private const byte Format = 0x80;
@@ -85,15 +85,14 @@ internal sealed partial class SinceDefaults : IDescribedTypes
 
     private static string Short(string json)
     {
-        var plain = AkkaDetails().Replace(json, "${kept}");
+        var plain = Regex.Replace(json, AkkaDetails(), "${kept}");
         return plain.Length > LongestValue ? $"{plain[..LongestValue]}…" : plain;
     }
 
     /// <summary>The ID of an object, the wrapper of a number, and all of a type except its short name.</summary>
-    [GeneratedRegex("""
+    private static string AkkaDetails() => """
         "\$id":"\d+",|\{"\$":"[IFM](?<kept>[^"]*)"\}|"\$type":"(?:\w+[.+])*(?<kept>\w+)[^"]*"
-        """)]
-    private static partial Regex AkkaDetails();
+        """;
 
     private void Visit(Type declared, string path)
     {
