@@ -20,9 +20,11 @@ internal sealed class EngineCluster : SimulatedEngines<GeneratedMachine, PlainMo
         (done, result) => new RelationModel(Leader.Machine, result, _note).After(Latest, after(done, result)));
 
     /// <summary>The node restarts with a build.</summary>
-    public void Start(Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false) => Start(node, () =>
+    public void Start(
+        Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false,
+        string[]? revived = null) => Start(node, () =>
     {
-        var machine = new GeneratedMachine(release, flaw, lacksNotes);
+        var machine = new GeneratedMachine(release, flaw, lacksNotes, revived);
         machine.Engine.Migrations.Build = (10 * release.Number) + (int)flaw;
         return machine;
     });

@@ -77,7 +77,7 @@ internal sealed record PlainModel(
             throw new CheckFailed($"a migration that {flaw} has switched, although it fails at {lost.ToJsonString()}");
         var rows = Rows.ToImmutableSortedDictionary(
             one => one.Key, one => release.MigratesRows ? release.Convert(one.Value) : one.Value);
-        return this with { Version = release.Version, Rows = rows };
+        return this with { Rows = rows };
     }
 
     /// <summary>The keys whose rows have a value in a property.</summary>

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Raft.Actors.Machines;
 using Raft.Testing.Simulation;
 
@@ -18,7 +19,7 @@ internal sealed class ProgramRun
     [ThreadStatic]
     private static (int Seed, bool HasRelations, List<GeneratedRelease>? Releases) _lastProgram;
 
-    private readonly List<((byte[]? Image, int Entries) Data, int Rollout)> _backups = [];
+    private readonly List<((byte[]? Image, int Entries) Data, int Rollout, bool IsMisled)> _backups = [];
     private readonly Action<string>? _trace;
     private readonly Random _random;
     private readonly EngineCluster _cluster;
@@ -29,6 +30,15 @@ internal sealed class ProgramRun
 
     /// <summary>Whether a restore has gone back to before the previous release was complete.</summary>
     private bool _mayHaveMissedOld;
+
+    /// <summary>
+    /// Whether the backup was itself taken after such a restore. Its catalog may have seen two releases in the wrong
+    /// order, and then takes the addition of the newer one for a removal by the older one.
+    /// </summary>
+    private bool _mayBeMisled;
+
+    /// <summary>The lines that the previous release may need in this rollout: see <see cref="LinesFor"/>.</summary>
+    private string[] _linesOfOld = [];
 
     private ProgramRun(int seed, GeneratedRelease first, Action<string>? trace)
     {
@@ -88,7 +98,7 @@ internal sealed class ProgramRun
         _trace?.Invoke($"  with {string.Join(", ", next.Plan.Row.Searches)}; its job has {next.Plan.Range}");
         Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}", .. RelationCallers.EditsOf(next.Plan)]);
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Data.Entries).Version < old.Plan.Version);
-        _mayHaveMissedOld = false;
+        (_mayHaveMissedOld, _mayBeMisled, _linesOfOld) = (false, false, LinesFor(old.Plan, next.Plan));
         for (var left = StepsOfARollout; left > 0; left--)
         {
             if (_relations is not null && _random.Next(4) == 0)
@@ -117,11 +127,13 @@ internal sealed class ProgramRun
         Deploy(old);
         if (_cluster.Leader.Engine.Mismatch is not { } why)
             Note(_mayHaveMissedOld ? "a full rollback after a restore" : "a full rollback");
-        else if (_mayHaveMissedOld && LinesFor(old.Plan, next.Plan).Any(why.Contains))
+        else if (MayNeedLine(why) && !why.Contains("Revive(", StringComparison.Ordinal))
             Note("a rollback that needs a line");
         else
             throw new CheckFailed($"the previous release cannot return: {why}");
     }
+
+    private bool MayNeedLine(string why) => _mayBeMisled || (_mayHaveMissedOld && _linesOfOld.Any(why.Contains));
 
     /// <summary>
     /// A release that the catalog has missed can have exactly the code of a later one that reuses a name, or renames a
@@ -153,13 +165,24 @@ internal sealed class ProgramRun
         _cluster.Commit();
     }
 
+    /// <summary>All nodes get a build. If it may need a line, the programmer adds those that its refusal names.</summary>
     private void Deploy(GeneratedRelease release, Flaw flaw = Flaw.None, bool lacksNotes = false)
     {
-        // Relations change the catalog often, and replaying that is slow. The crashes still do it.
-        foreach (var node in _relations is null ? [] : _cluster.Nodes)
-            EngineCluster.Snapshot(node);
-        Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes));
-        Settle();
+        StartAll([]);
+        if (_cluster.Leader.Engine.Mismatch is not { } why || !MayNeedLine(why)
+            || Regex.Matches(why, """Revive\("(.+?)"\)""") is not { Count: > 0 } lines)
+            return;
+        StartAll([.. lines.Select(line => line.Groups[1].Value)]);
+        Note("a release that revives a name");
+
+        void StartAll(string[] revived)
+        {
+            // Relations change the catalog often, and replaying that is slow. The crashes still do it.
+            foreach (var node in _relations is null ? [] : _cluster.Nodes)
+                EngineCluster.Snapshot(node);
+            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes, revived));
+            Settle();
+        }
     }
 
     /// <summary>Before the activation, a later release gives a table up, and is rolled back.</summary>
@@ -190,13 +213,14 @@ internal sealed class ProgramRun
                 Note("an election");
                 break;
             case < 89:
-                _backups.Add((EngineCluster.Snapshot(CaughtUp(node)), next.Number));
+                _backups.Add((EngineCluster.Snapshot(CaughtUp(node)), next.Number, _mayHaveMissedOld));
                 Note("a snapshot");
                 break;
             case < 90 when _backups.Count > 0:
-                var (backup, rollout) = _backups[_random.Next(_backups.Count)];
+                var (backup, rollout, isMisled) = _backups[_random.Next(_backups.Count)];
                 _backups.RemoveAll(later => later.Data.Entries > backup.Entries);
                 _mayHaveMissedOld |= rollout < next.Number;
+                _mayBeMisled |= rollout < next.Number && isMisled;
                 _cluster.Restore(backup);
                 Note("a restore");
                 Array.ForEach(_cluster.Nodes, Declare);
@@ -256,7 +280,9 @@ internal sealed class ProgramRun
             if (version <= _cluster.Latest.Version)
                 return _cluster.Latest;
             Note($"phase {MigrationPhase.Switched}");
-            return _cluster.Latest.Switch(leader.Release.Plan, leader.Flaw);
+
+            // An empty group gets the version of the first release that declares itself, which need not lead.
+            return _cluster.Latest.Switch(leader.Release.Plan, leader.Flaw) with { Version = version };
         });
         return failure;
     }
@@ -329,10 +355,11 @@ internal sealed class ProgramRun
             Request(TableMessages.Request(TableRequestKind.Chore));
             _cluster.Commit();
             Array.ForEach(_cluster.Nodes, _cluster.CatchUp);
-            if (!_cluster.Leader.Engine.HasChore(_cluster.ClockMs))
+            // A node proposes no work if its release would misread the tables.
+            if (_cluster.Leader.Engine.Mismatch is not null || !_cluster.Leader.Engine.HasChore(_cluster.ClockMs))
                 return;
         }
 
-        throw new CheckFailed($"the background work does not end: {_cluster.Leader.Engine.Mismatch}");
+        throw new CheckFailed($"the background work does not end: {string.Join(' ', _cluster.Leader.Engine.Symptoms)}");
     }
 }
