@@ -94,8 +94,8 @@ public sealed partial class WrongCommandSpecs : IAsyncDisposable, IAsyncLifetime
         Assert.Matches($"reprice\\|.*\\|{ids.Count}\n", await Type(from, to));
         Assert.Contains($"\"{edited}\" since", await Type(from, to));
         await Reaches(Now);
-        await File.WriteAllTextAsync(
-            Path.Combine(_shop.Folder, "rest.sql"), _steps.Dequeue().Replace("2027-01-31T14:05Z", to));
+        var query = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "Raft.Actors/samples/Tools/rest.sql"));
+        await File.WriteAllTextAsync(Path.Combine(_shop.Folder, "rest.sql"), query.Replace("2027-01-31T14:05Z", to));
         await Type(from, to);
 
         Assert.Contains("SELECT DISTINCT", _steps.Dequeue());       // RunbookQuerySpecs runs that list

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
 using Raft.Specs.Rules.Docs;
+using Raft.Specs.Tools.Fixtures;
 
 namespace Raft.Specs.InProcess.Tables.History;
 
@@ -30,8 +31,8 @@ public sealed class RunbookQuerySpecs : IDisposable
             """);
         for (var seed = 0; seed < 2000; seed++)
             Live((1 + (seed % 2), seed / 2), new Random(seed));
-        var blocks = Document.At("Raft.Actors/docs/runbook.md").Text.Split("in `rest.sql`")[1].Split("```");
-        var (query, list) = (blocks[1][3..], blocks[5][3..]);
+        var query = File.ReadAllText(Path.Combine(Repository.Root, "Raft.Actors", "samples", "Tools", "rest.sql"));
+        var list = Document.At("Raft.Actors/docs/runbook.md").Text.Split("```sql")[1].Split("```")[0];
 
         var lines = Sql(query).ConvertAll(line => JsonElement.Parse(line));
 
