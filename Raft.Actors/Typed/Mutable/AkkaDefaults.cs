@@ -11,7 +11,7 @@ namespace Raft.Actors.Machines;
 internal static class AkkaDefaults
 {
     /// <summary>A generic type can name ever longer types.</summary>
-    public const int MostTypes = 10_000;
+    private const int MostTypes = 10_000;
 
     /// <summary>The defaults by the names of their classes and members. Akka's JSON stores both.</summary>
     public static IEnumerable<(string Path, MemberDefault Default)> Of(AkkaFormat format, params Type[] roots)
@@ -37,21 +37,29 @@ internal static class AkkaDefaults
         return found;
     }
 
-    /// <summary>The members of a class that Akka's JSON sets.</summary>
-    public static AkkaMember[] MembersOf(AkkaFormat format, Type type) =>
-        ContractOf(format, type) is { Converter: null } record
-            ? [.. from property in PropertiesOf(record)
-                  let member = new AkkaMember(format, record, property)
-                  where member.IsParameter || property.Writable
-                  select member]
-            : [];
-
-    /// <summary>Reads an object when it is needed. The result is null if its constructor refuses.</summary>
-    public static Lazy<object?> Reading(AkkaFormat format, string json, Type type) => new(() =>
+    /// <summary>The members of a class that Akka's JSON sets. There are none if it cannot store the class.</summary>
+    public static AkkaMember[] MembersOf(AkkaFormat format, Type type)
     {
         try
         {
-            return format.ValueOf(json, type);
+            var record = format.ContractOf(type) as JsonObjectContract;
+            return [.. from property in PropertiesOf(record)
+                       let member = new AkkaMember(format, record!, property)
+                       where member.IsParameter || property.Writable
+                       select member];
+        }
+        catch (Exception unusual) when (unusual is not OutOfMemoryException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Reads an empty object when it is needed. The result is null if its constructor refuses.</summary>
+    private static Lazy<object?> Empty(AkkaFormat format, Type type) => new(() =>
+    {
+        try
+        {
+            return format.ValueOf("{}", type);
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {
@@ -74,12 +82,13 @@ internal static class AkkaDefaults
 
     private static IEnumerable<(string, MemberDefault)> DefaultsIn(AkkaFormat format, Type type)
     {
-        var (empty, again) = (Reading(format, "{}", type), Reading(format, "{}", type));
-        foreach (var member in MembersOf(format, type))
+        var (empty, again) = (Empty(format, type), Empty(format, type));
+        foreach (var member in ContractOf(format, type) is { Converter: null } ? MembersOf(format, type) : [])
         {
-            if (member.DefaultIn(empty, again) is not { } found)
+            if (member.DefaultIn(empty) is not { } found)
                 continue;
-            var isUsed = member.IsParameter || (found.IsSteady && (member.IsMarked || member.IsZeroIn(empty.Value!)));
+            var isSteady = member.DefaultIn(again)?.EditSince(found.Json) is null;
+            var isUsed = member.IsParameter || (isSteady && (member.IsMarked || member.IsZeroIn(empty.Value!)));
             yield return (member.Path, found with { IsUsed = isUsed });
         }
     }

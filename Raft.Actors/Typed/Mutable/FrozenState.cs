@@ -44,15 +44,14 @@ internal sealed class FrozenState(
         }
     }
 
-    /// <summary>Returns the state that a node would read, or null and how it differs from the original.</summary>
-    public (object? Copy, string Problem) ReadBack(object state)
+    /// <summary>Returns the state that a node would read, or else how that differs from the original.</summary>
+    public Decoded ReadBack(object state)
     {
         if (name is null)
         {
-            var read = bytes.TryWrite(state, declared, asJson: false, out var lost) is null
+            return bytes.TryWrite(state, declared, asJson: false, out var lost) is null
                 ? new(null, lost)
                 : bytes.ReadStored(head, declared);
-            return (read.Value, read.Problem);
         }
 
         var (copy, problem) = bytes.Format!.Read(name, OpenJson(), json.Length, declared);
@@ -60,7 +59,9 @@ internal sealed class FrozenState(
             : bytes.Json?.ReferenceHandler is null ? ValueComparer.OfAllFields(state, copy)
             : ValueComparer.OfGraph(state, copy);
         var type = TypeNames.Show(state?.GetType() ?? declared);
-        return difference is null ? (copy, "") : (null, $"{type} does not read back as it was written: {difference}");
+        return difference is null
+            ? new(copy, "")
+            : new(null, $"{type} does not read back as it was written: {difference}");
     }
 
     public void WriteTo(Stream target)

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>What a member gets if stored data lacks it.</summary>
@@ -8,12 +10,27 @@ internal sealed record MemberDefault(string Name, string Json, Func<string, bool
 {
     public const string Null = "null";
 
+    private const int LongestValue = 100;
+
     /// <summary>Whether a later release must keep this default.</summary>
     public bool IsUsed { get; init; } = true;
 
-    /// <summary>Whether the same data gets the same value each time, unlike with a clock or a new GUID.</summary>
-    public bool IsSteady { get; init; } = true;
+    /// <summary>
+    /// Says how it differs from an earlier default, or returns null. The JSON of one value can vary: its type gets or
+    /// loses a member, or a converter adds a nonce.
+    /// </summary>
+    public string? EditSince(string first) => Json != first && (first == Null || Json == Null || !IsMeantBy(first))
+        ? $"the default of {Name} was {Short(first)}, and is now {Short(Json)}"
+        : null;
 
-    /// <summary>The JSON of one value can vary: its type gets or loses a member, or a converter adds a nonce.</summary>
-    public bool IsEditOf(string first) => Json != first && (first == Null || Json == Null || !IsMeantBy(first));
+    private static string Short(string json)
+    {
+        var plain = Regex.Replace(json, AkkaDetails(), "${kept}");
+        return plain.Length > LongestValue ? $"{plain[..LongestValue]}…" : plain;
+    }
+
+    /// <summary>The ID of an object, the wrapper of a number, and all of a type except its short name.</summary>
+    private static string AkkaDetails() => """
+        "\$id":"\d+",|\{"\$":"[IFM](?<kept>[^"]*)"\}|"\$type":"(?:\w+[.+])*(?<kept>\w+)[^"]*"
+        """;
 }

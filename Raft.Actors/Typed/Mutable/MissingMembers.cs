@@ -1,118 +1,184 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The members that the stored data of one machine really lacks, with the values that Akka gives them when it reads
-/// that data. Akka's JSON names the class of each object, so this includes classes that no declared type leads to. A
-/// member whose value differs from object to object has no default to keep. Any thread may use this class.
+/// The values that Akka's JSON gives to the members that the stored data of one machine lacks. A start reads a snapshot
+/// and then the commands after it. For each snapshot with which the next start may begin, this class keeps hashes of
+/// both readings, and the same bytes must give the same hashes again. That one rule covers constants, computed values,
+/// clocks and classes that no declared type leads to. Any thread may use this class.
 /// </summary>
 internal sealed class MissingMembers(AkkaFormat format)
 {
-    private readonly ConcurrentDictionary<string, StoredClass?> _byName = new();
-    private ImmutableDictionary<string, MemberDefault> _found = ImmutableDictionary<string, MemberDefault>.Empty;
-    private int _revision;
+    // The machine does not learn which of its snapshots are durable, so it keeps more than the two of a node.
+    private const int MostStarts = 8;
 
-    /// <summary>The first value of each, by its path. It only grows, up to the members of the program.</summary>
-    public ImmutableDictionary<string, MemberDefault> Found => Volatile.Read(ref _found);
+    private const int LongestConstant = 4 << 10;
 
-    /// <summary>Changes after <see cref="Found"/> has changed.</summary>
-    public int Revision => Volatile.Read(ref _revision);
+    private const string IfUnsteady = "; if its initializer has read a clock or made a GUID, skip the rollback below: "
+        + "replace the initializer by a constant, deploy that on all nodes with a higher raft.replay.generation, and "
+        + "then reset one follower after the other (raft reset)";
 
-    /// <summary>Goes through a command or a state that Akka's JSON has read.</summary>
-    public void FindIn(ReadOnlySpan<byte> json)
+    private readonly ConcurrentDictionary<Type, AkkaMember[]> _members = new();
+    private readonly Lock _lock = new();
+    private readonly List<Start> _starts = [new()];         // the first is the one from which the state has come
+    private volatile int _revision;
+
+    /// <summary>Changes when <see cref="Describe"/> has more to say.</summary>
+    public int Revision => _revision;
+
+    /// <summary>Hashes a reading. Call it before the machine gets the objects, because it may change them.</summary>
+    public MissingValues? ValuesIn(StoredObjects? stored)
     {
-        var reader = new Utf8JsonReader(json, new() { MaxDepth = int.MaxValue });
-        var (outer, open) = (new Stack<OpenObject>(), default(OpenObject));
-        try
+        if (stored is null)
+            return null;
+        var found = new MissingValues(FieldHash.Empty.And(stored.Json.Span).Value);
+        var hasher = new ValueHasher(format, stored, MembersOf);
+        foreach (var (owner, lacks) in stored.All)
         {
-            while (reader.Read())
+            foreach (var member in lacks.Length == 0 ? [] : MembersOf(owner.GetType()))
             {
-                if (reader.TokenType == JsonTokenType.StartObject)
-                {
-                    outer.Push(open);
-                    open = new((int)reader.TokenStartIndex, null, null);
-                }
-                else if (reader.TokenType == JsonTokenType.EndObject)
-                {
-                    if (open is { Type: { } type, Unseen: { Count: > 0 } missing })
-                        Note(missing, type, json[open.Start..(int)reader.BytesConsumed]);
-                    open = outer.Pop();
-                }
-                else if (reader.TokenType == JsonTokenType.PropertyName && open.Unseen is { } unseen)
-                    CrossOut(ref reader, unseen);
-                else if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("$type"u8)
-                    && reader.Read() && ClassOf(reader.GetString() ?? "") is { } stored)
-                    open = new(open.Start, stored.Type, [.. stored.Members]);
+                if (!lacks.Contains(member.Name))
+                    continue;
+                var values = MemberValues.Of(hasher.Of(member, owner));
+                found.Add(member, found.ByMember.ContainsKey(member)
+                    ? values
+                    : values with { Constant = member.DefaultIn(owner, values.First) });
             }
         }
-        catch (Exception unusual) when (unusual is JsonException or InvalidOperationException)
-        {
-            // Only a user's converter writes such JSON, and then it decides what is stored.
-        }
+
+        return found;
     }
 
-    private static void CrossOut(ref Utf8JsonReader name, List<AkkaMember> unseen)
+    /// <summary>A snapshot is about to replace the state.</summary>
+    public void Restored(StoredObjects? snapshot)
     {
-        for (var at = unseen.Count - 1; at >= 0; at--)
+        var start = new Start { Snapshot = ValuesIn(snapshot) ?? new() };
+        Change(() =>
         {
-            if (name.ValueTextEquals(unseen[at].Name))
-                unseen.RemoveAt(at);
-        }
+            _starts.Clear();
+            _starts.Add(start);
+        });
     }
 
-    /// <summary>Reads a copy of the object, because the machine may change its own.</summary>
-    private void Note(List<AkkaMember> missing, Type type, ReadOnlySpan<byte> stored)
+    /// <summary>The machine has applied a command.</summary>
+    public void Applied(MissingValues? command)
     {
-        missing.RemoveAll(IsSettled);
-        if (missing.Count == 0)
-            return;
-        var json = Encoding.UTF8.GetString(stored);
-        var read = AkkaDefaults.Reading(format, json, type);
-        // A part of it may refuse the null that it gets here for a reference to an object elsewhere.
-        if (!missing.Exists(member => member.MayDependOnData) && read.Value is null)
-            read = AkkaDefaults.Reading(format, json = "{}", type);
-        var again = AkkaDefaults.Reading(format, json, type);
-        foreach (var member in missing)
-        {
-            if (!Found.ContainsKey(member.Path) && member.DefaultIn(read, again) is { } value
-                && ImmutableInterlocked.TryAdd(ref _found, member.Path, value))
-                Interlocked.Increment(ref _revision);
-            else if (!IsSettled(member) && Found.TryGetValue(member.Path, out var first)
-                && member.DefaultIn(read)?.IsEditOf(first.Json) == true
-                && ImmutableInterlocked.TryUpdate(ref _found, member.Path, first with { IsUsed = false }, first))
-                Interlocked.Increment(ref _revision);
-        }
+        if (command is not null)
+            Change(() => _starts.ForEach(start => start.Commands.Add(command)));
     }
 
-    /// <summary>Whether further objects can tell nothing new about a member.</summary>
-    private bool IsSettled(AkkaMember member) => Found.TryGetValue(member.Path, out var first)
-        && !(member.MayDependOnData && first is { IsSteady: true, IsUsed: true });
-
-    private StoredClass? ClassOf(string name)
+    /// <summary>The machine has captured its state, so a later start may begin here.</summary>
+    public Start Captured()
     {
-        if (_byName.TryGetValue(name, out var known))
-            return known;
-        try
+        var start = new Start();
+        Change(() =>
         {
-            var type = Type.GetType(name, throwOnError: true)!;
-            known = new(type, AkkaDefaults.MembersOf(format, type));
-        }
-        catch (Exception unusual) when (unusual is not OutOfMemoryException)
-        {
-            // Only a user's converter can read this class, and then it decides what is stored.
-        }
-
-        if (_byName.Count < AkkaDefaults.MostTypes)
-            _byName[name] = known;
-        return known;
+            if (_starts.Count == MostStarts)
+                _starts.RemoveAt(1);
+            _starts.Add(start);
+        });
+        return start;
     }
 
-    private sealed record StoredClass(Type Type, AkkaMember[] Members);
+    /// <summary>The check of a snapshot has read it back.</summary>
+    public void ReadBack(Start start, StoredObjects? snapshot)
+    {
+        var values = ValuesIn(snapshot) ?? new();
+        Change(() => start.Snapshot = values);
+    }
 
-    /// <summary>An object of the JSON whose end the reader has not reached.</summary>
-    private readonly record struct OpenObject(int Start, Type? Type, List<AkkaMember>? Unseen);
+    /// <summary>A capture has failed its check, so it becomes no snapshot.</summary>
+    public void Failed(Start start) => Change(() => _starts.Remove(start));
+
+    /// <summary>Writes the sources of all readings, and each member's values with a bit for each source.</summary>
+    public ReadOnlyMemory<byte> Describe()
+    {
+        lock (_lock)
+        {
+            var readings = _starts.SelectMany(start => start.Readings).ToList();
+            var to = new CompactWriter().Number(readings.Count);
+            readings.ForEach(reading => to.Fixed((long)reading.Source));
+            var facts = readings.SelectMany((reading, at) => reading.ByMember.Select(
+                one => (one.Key.Path, one.Value.Hash, Text: TextOf(one.Value), Bit: 1L << at)));
+            foreach (var member in facts.GroupBy(fact => fact.Path))
+            {
+                var bits = member.ToLookup(fact => (fact.Hash, fact.Text), fact => fact.Bit);
+                to.Text(member.Key).Number(bits.Count);
+                foreach (var same in bits)
+                    to.Fixed((long)same.Key.Hash).Text(same.Key.Text).Number(same.Aggregate((all, bit) => all | bit));
+            }
+
+            return to.Written;
+        }
+    }
+
+    /// <summary>Names a member to which this start has given other values than a description has; or null.</summary>
+    public string? EditSince(ReadOnlyMemory<byte> description)
+    {
+        var (from, sources) = (new CompactReader(description), new List<ulong>());
+        for (var left = from.Number(); left > 0 && !from.Broken; left--)
+            sources.Add((ulong)from.Fixed());
+        var own = ReadingsOf(sources);
+        while (!from.Complete && !from.Broken)
+        {
+            var path = from.Text();
+            for (var left = from.Number(); left > 0 && !from.Broken; left--)
+            {
+                var (hash, text, bits) = ((ulong)from.Fixed(), from.Text(), from.Number());
+                foreach (var (bit, member, now) in own[path])
+                {
+                    if ((bits & bit) != 0 && now.Hash != hash && EditOf(member, text, now.Constant) is { } edit)
+                        return edit + IfUnsteady;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static string TextOf(MemberValues values) =>
+        values.Constant?.Json is { Length: <= LongestConstant } json ? json : "";
+
+    /// <summary>A constant gets another hash if its class gains or loses a member, and that is no edit.</summary>
+    private static string? EditOf(AkkaMember member, string before, MemberDefault? now) =>
+        before.Length == 0 || now is null
+            ? $"stored data lacks {member.Title}, which now gets other values than before"
+            : now.EditSince(before);
+
+    /// <summary>What this start has found in the sources that it has read too, by the members' paths.</summary>
+    private ILookup<string, (long Bit, AkkaMember Member, MemberValues Values)> ReadingsOf(List<ulong> sources)
+    {
+        lock (_lock)
+        {
+            return (from reading in _starts[0].Readings
+                    let at = sources.IndexOf(reading.Source)
+                    where at >= 0
+                    from one in reading.ByMember
+                    select (1L << at, Member: one.Key, one.Value)).ToLookup(one => one.Member.Path);
+        }
+    }
+
+    private AkkaMember[] MembersOf(Type type) =>
+        _members.GetOrAdd(type, static (one, akka) => AkkaDefaults.MembersOf(akka, one), format);
+
+    private void Change(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+            _revision++;
+        }
+    }
+
+    /// <summary>What a start reads: a snapshot, and the commands that were applied after it.</summary>
+    public sealed class Start
+    {
+        public MissingValues Snapshot { get; set; } = new();
+
+        public MissingValues Commands { get; } = new();
+
+        public MissingValues[] Readings => [Snapshot, Commands];
+    }
 }

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
-using System.Text.RegularExpressions;
 
 namespace Raft.Actors.Machines;
 
@@ -13,31 +11,21 @@ namespace Raft.Actors.Machines;
 internal sealed class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
-    private const byte Format = 0x80;
+    private const byte Format = 0x81;
 
-    // It ends the path of a default that matters only as long as stored data lacks the member.
-    private const char IfMissing = '?';
-
-    // It stands for the value of an initializer that is not steady. No JSON has this text.
-    private const string Unsteady = "?";
-    private const string UseConstant =
-        "replace the initializer by a constant and raise raft.replay.generation on all nodes, instead of a rollback";
-
-    private const int LongestValue = 100, MostBytes = 64 << 10;
+    private const int MostBytes = 64 << 10;
 
     private readonly Dictionary<string, MemberDefault> _byStoredPath = [];
     private readonly HashSet<Type> _seen = [];
     private readonly TypedBytes _bytes;
     private readonly MissingMembers? _missing;
+    private bool _isTooLarge;                   // the node warns of that for each revision
 
     private SinceDefaults(TypedBytes bytes, MissingMembers? missing) => (_bytes, _missing) = (bytes, missing);
 
-    public int Revision => _missing?.Revision ?? 0;
+    public int Revision => _isTooLarge ? -1 : _missing?.Revision ?? 0;
 
     private JsonFormat Json => _bytes.Format!;
-
-    private ImmutableDictionary<string, MemberDefault> Missing =>
-        _missing?.Found ?? ImmutableDictionary<string, MemberDefault>.Empty;
 
     /// <summary>Returns null if there can be no such member.</summary>
     public static SinceDefaults? Of(TypedBytes bytes, Type state, Type command, MissingMembers? missing = null)
@@ -55,44 +43,32 @@ internal sealed class SinceDefaults : IDescribedTypes
         return defaults._byStoredPath.Count == 0 && missing is null ? null : defaults;
     }
 
-    public byte[]? DescribeTypes() => Missing.Select(one => KeyValuePair.Create(one.Key + IfMissing, one.Value))
-        .Concat(_byStoredPath).Where(one => one.Value.IsUsed)
-        .Aggregate(
-            new CompactWriter().Byte(Format),
-            (to, one) => to.Text(one.Key).Text(one.Value.IsSteady ? one.Value.Json : Unsteady))
-        .Written is { Length: <= MostBytes } written ? written.ToArray() : null;
+    public byte[]? DescribeTypes()
+    {
+        var to = new CompactWriter().Byte(Format).Blob(_missing is null ? [] : _missing.Describe().Span);
+        foreach (var (path, one) in _byStoredPath.Where(one => one.Value.IsUsed))
+            to.Text(path).Text(one.Json);
+        _isTooLarge = to.Written.Length > MostBytes;
+        return _isTooLarge ? null : to.Written.ToArray();
+    }
 
     public ITypeChanges ChangesSince(byte[] description) => new Changes(this, description);
 
     private string? EditSince(byte[] description)
     {
         var from = new CompactReader(description);
-        for (var isOurs = from.Byte() == Format; isOurs && !from.Complete && !from.Broken;)
+        if (from.Byte() != Format)
+            return null;
+        var missing = from.Blob();
+        while (!from.Complete && !from.Broken)
         {
             var (path, first) = (from.Text(), from.Text());
-            var isMissing = path.EndsWith(IfMissing);
-            var own = isMissing ? Missing.GetValueOrDefault(path[..^1]) : _byStoredPath.GetValueOrDefault(path);
-            if (own is not null && first == Unsteady)
-                return $"stored data lacks {own.Name}, whose initializer gave it another value at each start: "
-                    + UseConstant;
-            if (own?.IsEditOf(first) == true)
-                return $"the default of {own.Name} was {Short(first)}, and is now {Short(own.Json)}"
-                    + (isMissing ? $"; restore it, or, only if it comes from a clock, {UseConstant}" : "");
+            if (_byStoredPath.GetValueOrDefault(path)?.EditSince(first) is { } edit)
+                return edit;
         }
 
-        return null;
+        return _missing?.EditSince(missing);
     }
-
-    private static string Short(string json)
-    {
-        var plain = Regex.Replace(json, AkkaDetails(), "${kept}");
-        return plain.Length > LongestValue ? $"{plain[..LongestValue]}…" : plain;
-    }
-
-    /// <summary>The ID of an object, the wrapper of a number, and all of a type except its short name.</summary>
-    private static string AkkaDetails() => """
-        "\$id":"\d+",|\{"\$":"[IFM](?<kept>[^"]*)"\}|"\$type":"(?:\w+[.+])*(?<kept>\w+)[^"]*"
-        """;
 
     private void Visit(Type declared, string path)
     {
@@ -155,7 +131,7 @@ internal sealed class SinceDefaults : IDescribedTypes
         }
     }
 
-    /// <summary>The replay can find more members missing, so the edits are complete only after it.</summary>
+    /// <summary>The replay reads more commands, so the edits are complete only after it.</summary>
     private sealed class Changes(SinceDefaults now, byte[] description) : ITypeChanges
     {
         public string? Edits => now.EditSince(description);

@@ -15,12 +15,14 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
         private readonly TState _state;
         private readonly bool _asJson;
         private readonly FieldSample _sample;
+        private readonly MissingMembers.Start? _start;
         private readonly Lazy<(FrozenState? Bytes, bool IsChecked, string? Problem)> _frozen;
 
         public Image(TypedMachine<TCommand, TQuery, TAnswer, TState> machine)
         {
             (_machine, _state, _asJson) = (machine, machine.Capture(), machine._capturesJson);
             (_sample, _frozen) = (FieldSample.Of<TState>(machine), new(Serialize));
+            _start = machine._missing?.Captured();
         }
 
         /// <summary>Returns when the bytes are fixed, by this thread or by another. It does not throw.</summary>
@@ -38,7 +40,11 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
             }
 
             if (problem is not null)
+            {
+                _machine._missing?.Failed(_start!);
                 throw new UnrestorableStateException(problem);
+            }
+
             bytes!.WriteTo(target);
         }
 
@@ -59,8 +65,11 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState>
         {
             try
             {
-                var (copy, problem) = bytes.ReadBack(_state);
-                return copy is null ? problem : ProblemOfRestore((TState)copy);
+                var read = bytes.ReadBack(_state);
+                if (read.Value is not TState copy)
+                    return read.Problem;
+                _machine._missing?.ReadBack(_start!, read.Parts);
+                return ProblemOfRestore(copy);
             }
             catch (OutOfMemoryException)
             {

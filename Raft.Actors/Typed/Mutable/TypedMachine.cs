@@ -68,8 +68,7 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         _bytes = bytes;
         _capturesJson = !bytes.HasAkka;
         _formatLevel = bytes.Check(typeof(TCommand), typeof(TQuery), typeof(TAnswer), typeof(TState));
-        if (bytes.Akka is { } akka)
-            bytes.OnStoredAkkaJson = (_missing = new(akka)).FindIn;
+        _missing = bytes.Akka is { } akka ? new(akka) : null;
     }
 
     /// <summary>
@@ -215,9 +214,12 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         _last = default;                        // the state may keep the command, and change it
         FreezeCapture();
         _capturesJson |= read.IsJson;           // the log has its level now, so all nodes read this format
+        var missing = _missing?.ValuesIn(read.Parts);
         try
         {
-            return _bytes.WriteAnswer(Apply(context, known), typeof(TAnswer), read.IsJson);
+            var answer = Apply(context, known);
+            _missing?.Applied(missing);         // a rejected command changes no state
+            return _bytes.WriteAnswer(answer, typeof(TAnswer), read.IsJson);
         }
         catch (CommandFailedException rejected) when (read.IsJson && TypedBytes.HasSucceeded(command))
         {
@@ -257,7 +259,10 @@ public abstract partial class TypedMachine<TCommand, TQuery, TAnswer, TState> : 
         if (read.Value is not null && image.ReadByte() >= 0)
             read = new Decoded(null, "it has the timers or effects of a RaftMachine");
         FreezeCapture();
-        Restore(read.Value is TState state ? state : throw read.UnreadableState());
+        if (read.Value is not TState state)
+            throw read.UnreadableState();
+        _missing?.Restored(read.Parts);
+        Restore(state);
         _capturesJson = read.IsJson || !_bytes.HasAkka;
     }
 

@@ -85,17 +85,17 @@ internal sealed class AkkaFormat
         return (serializer.Identifier, Serialization.ManifestFor(serializer, value), bytes);
     }
 
-    /// <summary>Reads an object, or returns the reason why it cannot.</summary>
+    /// <summary>Reads an object, or returns the reason why it cannot. Stored JSON also gives its parts.</summary>
     public (object? Value, string Problem) Read(
-        int serializer, string manifest, ReadOnlyMemory<byte> bytes, Type expected, Purpose purpose)
+        int serializer, string manifest, ReadOnlyMemory<byte> bytes, Type expected, Purpose purpose,
+        out StoredObjects? stored)
     {
+        stored = serializer == JsonId && purpose == Purpose.Stored ? new(bytes) : null;
         try
         {
             var json = serializer == JsonId ? _json.Value : null;
             // An older client may ignore a new member of an answer.
-            var value = json is null || purpose == Purpose.Answer
-                ? null
-                : ReadObject(json, bytes, expected, purpose == Purpose.Stored);
+            var value = json is null || purpose == Purpose.Answer ? null : ReadObject(json, bytes, expected, stored);
             if (!expected.IsInstanceOfType(value))
                 value = serializer == JsonId && HasNoJson
                     ? Serialization.WithTransport(_system, () => _local.Value.FromBinary(bytes.ToArray(), type: null))
@@ -126,18 +126,18 @@ internal sealed class AkkaFormat
     private Serializer Usable(Serializer found) => IsStandIn(found) ? _local.Value : found;
 
     /// <summary>Reads strictly. Returns null for what only Akka's own way can read, such as a surrogate.</summary>
-    private object? ReadObject(Json json, ReadOnlyMemory<byte> bytes, Type expected, bool isStored)
+    private object? ReadObject(Json json, ReadOnlyMemory<byte> bytes, Type expected, StoredObjects? stored)
     {
         if (bytes.Span is not [(byte)'{', ..])
             return null;
         try
         {
             if (bytes.Span[^1] == HasZeros)
-                return Read(json.WithDefaults);
-            var value = Read(json.WithZeros);
-            if (isStored && value is not null && json.WithZeros is { HasDoubts: true }
+                return Read(json.WithDefaults, stored);
+            var value = Read(json.WithZeros, stored);
+            if (stored is not null && value is not null && json.WithZeros is { HasDoubts: true }
                 && !_warned.ContainsKey(value.GetType())
-                && ValueComparer.OfPublicMembers(Read(json.WithDefaults)!, value) is { } doubt)
+                && ValueComparer.OfPublicMembers(Read(json.WithDefaults, null)!, value) is { } doubt)
                 Warn(value.GetType(), doubt);
             return value;
         }
@@ -146,8 +146,8 @@ internal sealed class AkkaFormat
             return null;
         }
 
-        object? Read(IContractResolver? resolver) => Serialization.WithTransport(
-            _system, () => json.Read(bytes, expected, resolver, DateParseHandling.DateTime));
+        object? Read(IContractResolver? resolver, StoredObjects? objects) => Serialization.WithTransport(
+            _system, () => json.Read(bytes, expected, resolver, DateParseHandling.DateTime, objects));
     }
 
     private void Warn(Type type, string doubt)
@@ -177,11 +177,9 @@ internal sealed class AkkaFormat
 
         public object? Read(
             ReadOnlyMemory<byte> bytes, Type type, IContractResolver? resolver, DateParseHandling dates,
-            bool isStrict = true)
+            StoredObjects? objects = null, bool isStrict = true)
         {
-            using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(bytes.Span)));
-            reader.DateParseHandling = dates;
-            using var nulls = new WrittenNulls(reader, bytes);
+            using var reader = new MemberReader(bytes, objects) { DateParseHandling = dates };
             var serializer = Create(resolver);
             serializer.MissingMemberHandling = isStrict ? MissingMemberHandling.Error : MissingMemberHandling.Ignore;
             return serializer.Deserialize(reader, type);
@@ -196,7 +194,7 @@ internal sealed class AkkaFormat
         }
     }
 
-    /// <summary>Gives the optional parameters of constructors their defaults.</summary>
+    /// <summary>Gives optional parameters their defaults, and reports each object that is read.</summary>
     private sealed class Defaults(IContractResolver own, bool hasZeros) : IContractResolver
     {
         private readonly ConcurrentDictionary<Type, Lazy<JsonContract>> _contracts = new();
@@ -216,8 +214,10 @@ internal sealed class AkkaFormat
 
         private JsonContract Complete(JsonContract contract)
         {
-            if (contract is not JsonObjectContract { CreatorParameters: { Count: > 0 } arguments } whole)
+            if (contract is not JsonObjectContract { CreatorParameters: var arguments } whole)
                 return contract;
+            string[] members = [.. whole.Properties.Select(member => member.PropertyName!)];
+            whole.OnDeserializedCallbacks.Add((value, _) => MemberReader.Made(value, members));
             var creator = contract.UnderlyingType
                 .GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
                 .FirstOrDefault(constructor => constructor.GetParameters().Select(one => one.Name).SequenceEqual(
@@ -239,12 +239,13 @@ internal sealed class AkkaFormat
             return contract;
         }
 
+        /// <summary>Newtonsoft gives an argument its default if it is missing, and also if it is null.</summary>
         private static void KeepNull(JsonObjectContract whole, ConstructorInfo creator, int position, string member)
         {
             var create = whole.OverrideCreator ?? (values => creator.Invoke(values));
             whole.OverrideCreator = values =>
             {
-                if (WrittenNulls.Has(member))
+                if (MemberReader.HasNull(member))
                     values[position] = null;
                 return create(values);
             };

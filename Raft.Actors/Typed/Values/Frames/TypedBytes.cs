@@ -27,6 +27,9 @@ internal readonly record struct Decoded(object? Value, string Problem)
     /// <summary>Whether the bytes are sound, and have a null.</summary>
     public bool IsNull { get; init; }
 
+    /// <summary>The parts of a stored value that Akka's JSON has read; otherwise null.</summary>
+    public StoredObjects? Parts { get; init; }
+
     /// <summary>The reason to stop at a command of the log.</summary>
     public InvalidDataException UnreadableCommand() =>
         new($"this version of the node cannot read it: {Problem}. {Remedy}");
@@ -95,9 +98,6 @@ internal sealed class TypedBytes
 
     /// <summary>The format of Akka's serialization, or null.</summary>
     public AkkaFormat? Akka => _akka;
-
-    /// <summary>Gets Akka's JSON of each stored command or state that was read, or null.</summary>
-    public Action<ReadOnlySpan<byte>>? OnStoredAkkaJson { get; set; }
 
     /// <summary>The first bytes of each frame with JSON.</summary>
     public static ReadOnlySpan<byte> JsonStart => [Version, sizeof(int), JsonId & 0xFF, JsonId >> 8, 0, 0];
@@ -372,23 +372,22 @@ internal sealed class TypedBytes
         var (manifest, inner) = (NameOf(name.Span), new CompactReader(bytes));
         var level = id == JsonId ? (int)Math.Min(inner.Number(), int.MaxValue) : 0;
         using var culture = InvariantScope.Begin(_json is { IsClosed: true });
-        var isNull = false;
+        var (isNull, parts) = (false, default(StoredObjects));
         var (value, problem) = id switch
         {
             JsonId when _json is null => (null, $"'{manifest}' has a [RaftType], and this version has none"),
             JsonId => _json.Read(manifest, inner.Blob(), expected, purpose == Purpose.Answer, out isNull),
             _ when _akka is null => (null, "Akka's serialization wrote it. To read it, pass the ActorSystem to the "
                 + "constructor of TypedMachine, and set FromAkka = true in the [RaftType] of each old command"),
-            _ => _akka.Read(id, manifest, bytes, expected, purpose),
+            _ => _akka.Read(id, manifest, bytes, expected, purpose, out parts),
         };
-        if (id == AkkaFormat.JsonId && purpose == Purpose.Stored && value is not null)
-            OnStoredAkkaJson?.Invoke(bytes.Span);
         return new Decoded(value, problem)
         {
             IsUnknown = value is null,
             IsJson = id == JsonId,
             IsNull = isNull,
             Level = level,
+            Parts = parts,
         };
     }
 }

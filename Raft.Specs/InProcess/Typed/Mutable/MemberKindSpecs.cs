@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Akka.TestKit.Xunit2;
 using Raft.Actors.Machines;
@@ -13,6 +14,10 @@ public sealed class MemberKindSpecs : TestKit
 
     private const string Meal = """
         "Lines":["soup","bread"]
+        """;
+
+    private const string Nothing = """
+        "Lines":[]
         """;
 
     private interface IRelease
@@ -59,40 +64,40 @@ public sealed class MemberKindSpecs : TestKit
     [Theory]
     [InlineData(typeof(Computed<>))]
     [InlineData(typeof(SetByAnother<>))]
-    public void A_value_that_differs_from_object_to_object_is_no_edit(Type kind)
+    public void A_value_that_differs_from_object_to_object_cannot_be_edited_either(Type kind)
     {
-        Assert.Null(EditsOf<Rev1>(kind, [Tea, Meal], [Meal]));
-        Assert.Null(EditsOf<Rev1>(kind, [Tea], [Tea, Meal]));
+        Assert.Null(EditsOf<Rev2>(kind, [Tea, Meal], [Tea, Meal]));
+        Assert.Contains("Vat, which now gets other values", EditsOf<Rev3>(kind, [Tea, Meal], [Tea, Meal]));
     }
 
     [Fact]
-    public void A_constant_in_different_objects_cannot_be_edited() =>
-        Assert.Contains("Vat was 19, and is now 21", EditsOf<Rev3>(typeof(Guarded<>), [Tea, Meal], [Meal]));
+    public void Two_equal_values_do_not_cancel_each_other() =>
+        Assert.NotNull(EditsOf<Rev3>(typeof(Computed<>), [Tea, Tea, Nothing], [Tea, Tea, Nothing]));
 
     [Fact]
-    public void A_part_that_cannot_be_read_alone_hides_no_edit()
+    public void Only_readings_of_the_same_data_are_compared()
     {
-        const string shared = """
-            "Part":{"Lines":null}
-            """;
-
-        Assert.Contains("Vat was 19, and is now 21", EditsOf<Rev3>(typeof(WithPart<>), [shared], [shared]));
+        Assert.Null(EditsOf<Rev1>(typeof(Computed<>), [Tea], [Meal]));
+        Assert.Null(EditsOf<Rev1>(typeof(Computed<>), [Tea], [Tea, Meal]));
     }
 
     [Fact]
-    public void An_unsteady_initializer_is_refused_with_its_remedy_until_that_is_complete()
-    {
-        const string remedy = "another value at each start: replace the initializer by a constant and raise "
-            + "raft.replay.generation";
+    public void A_constant_in_different_objects_is_named_with_its_value() =>
+        Assert.Contains("Vat was 19, and is now 21", EditsOf<Rev3>(typeof(Guarded<>), [Tea, Meal], [Tea, Meal]));
 
-        Assert.Contains(remedy, EditsOf<Rev1>(typeof(Traced<>), [Tea, Meal], [Tea, Meal]));
-        Assert.Contains(remedy, EditsOf<Rev3>(typeof(Traced<>), [Tea], [Tea]));
-        Assert.Null(EditsOf(typeof(Traced<Rev3>), typeof(Traced<Rev3>), [Tea], [Tea]));
-    }
+    [Theory]
+    [InlineData(typeof(InHashOrder))]
+    [InlineData(typeof(Cyclic))]
+    [InlineData(typeof(Throwing))]
+    public void A_value_that_is_hard_to_hash_stops_no_reading_and_no_start(Type type) =>
+        Assert.Null(EditsOf(type, type, [Tea, Meal], [Tea, Meal]));
 
     [Fact]
-    public void It_is_not_refused_if_no_data_lacks_its_member() =>
-        Assert.Null(EditsOf<Rev1>(typeof(Traced<>), [Tea], []));
+    public void A_new_GUID_is_refused_only_if_data_lacks_its_member()
+    {
+        Assert.Contains("made a GUID", EditsOf(typeof(Traced), typeof(Traced), [Tea, Meal], [Tea, Meal]));
+        Assert.Null(EditsOf(typeof(Traced), typeof(Traced), [], []));
+    }
 
     private string? EditsOf<TRelease>(Type kind, string[] before, string[] after) =>
         EditsOf(kind.MakeGenericType(typeof(Rev1)), kind.MakeGenericType(typeof(TRelease)), before, after);
@@ -108,9 +113,15 @@ public sealed class MemberKindSpecs : TestKit
 
     private SinceDefaults AfterReading(Type type, string[] objects)
     {
-        var missing = new MissingMembers(AkkaFormat.Of(Sys));
+        var format = AkkaFormat.Of(Sys);
+        var missing = new MissingMembers(format);
         foreach (var members in objects)
-            missing.FindIn(Encoding.UTF8.GetBytes($$"""{"$type":"{{type.AssemblyQualifiedName}}",{{members}}}"""));
+        {
+            var json = Encoding.UTF8.GetBytes($"{{{(type.GetProperty("Lines") is null ? "" : members)}}}\n");
+            Assert.Equal("", format.Read(AkkaFormat.JsonId, "", json, type, Purpose.Stored, out var parts).Problem);
+            missing.Applied(missing.ValuesIn(parts));
+        }
+
         return SinceDefaults.Of(TypedBytes.For(typeof(Free), Sys, null), type, typeof(Free), missing)!;
     }
 
@@ -158,14 +169,6 @@ public sealed class MemberKindSpecs : TestKit
     private sealed class Plain<T>
         where T : IRelease
     {
-        public int Vat { get; set; } = T.Vat;
-    }
-
-    private sealed class WithPart<T>
-        where T : IRelease
-    {
-        public Guarded<Rev2>? Part { get; set; }
-
         public int Vat { get; set; } = T.Vat;
     }
 
@@ -234,11 +237,39 @@ public sealed class MemberKindSpecs : TestKit
         public int Vat { get; set; }
     }
 
-    private sealed record Traced<T>(List<string> Lines)
-        where T : IRelease
+    private sealed record Traced(List<string> Lines)
     {
         [Since(2)]
-        public Guid Trace { get; init; } = T.Vat == 19 ? Guid.NewGuid() : Guid.Empty;
+        public Guid Trace { get; init; } = Guid.NewGuid();
+    }
+
+    private sealed class Tag(string name)
+    {
+        public string Name { get; } = name;
+    }
+
+    /// <summary>A tag has the hash code of its instance, so each reading gives the set another order.</summary>
+    private sealed record InHashOrder(List<string> Lines)
+    {
+        public ImmutableHashSet<Tag> Tags { get; init; } = [.. string.Concat(Lines).Select(one => new Tag($"{one}"))];
+    }
+
+    private sealed class Cyclic
+    {
+        public Cyclic(List<string> lines)
+        {
+            (Lines, Ring) = (lines, [this]);
+            Ring.Add(Ring);
+        }
+
+        public List<string> Lines { get; }
+
+        public List<object> Ring { get; set; }
+    }
+
+    private sealed class Throwing
+    {
+        public string Name { get => field ?? throw new InvalidOperationException("it has no name"); set; }
     }
 
     private static class Parameter
