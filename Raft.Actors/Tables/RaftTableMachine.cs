@@ -60,10 +60,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 
     /// <summary>Declares the sequence that hands out the keys of a table. Any release can add or remove it.</summary>
     /// <param name="table">The table.</param>
-    /// <param name="first">
-    /// The lowest id. In a set of shards it must be above the ids of all rows that come from elsewhere, and a table
-    /// that is older than its sequence needs one above 1.
-    /// </param>
+    /// <param name="first">The lowest id, to leave room for rows that are imported later.</param>
     /// <exception cref="InvalidOperationException">The table has a sequence already, or is a Former.</exception>
     protected RaftSequence Sequence<TRow>(RaftTable<long, TRow> table, long first = 1)
         where TRow : notnull

@@ -6,7 +6,8 @@ namespace Raft.Actors.Machines;
 /// </summary>
 /// <remarks>
 /// The sequence is stored with the tables. So a failed command gives its ids back, and the restore of a backup does
-/// too. The shards of a set take turns: of four shards, the second hands out 2, 6, 10 and so on.
+/// too. A set of n shards counts from n trillion, and its shards take turns. So its ids differ from each other, and
+/// from those of rows that come from a single group, from a set of another size, or from another database.
 /// </remarks>
 public sealed class RaftSequence
 {

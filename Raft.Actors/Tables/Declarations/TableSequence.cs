@@ -10,6 +10,10 @@ namespace Raft.Actors.Machines;
 /// undo neither lowers that nor conflicts on it. Corrections and releases without the sequence can add rows above it,
 /// which is why each new id also looks at the end of the table.
 /// </summary>
+/// <remarks>
+/// A shard cannot see the keys of the others. So a set takes its ids from a range in which nothing else counts: neither
+/// a single group, nor another database, nor a set of another size. Rows from those can then be in any shard.
+/// </remarks>
 /// <param name="release">The release that declares it.</param>
 /// <param name="table">Its table.</param>
 /// <param name="first">The lowest id.</param>
@@ -19,7 +23,17 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     /// <summary>A table has a row for its highest used id, and one if it began with its sequence.</summary>
     private const long HighestId = 0, FromTheStart = 1;
 
-    /// <summary>Marks the tables that a declaration creates with their sequence. No shard has older keys.</summary>
+    /// <summary>With up to 9,000 shards, all ids stay below 2^53, and so are exact in JavaScript.</summary>
+    private const long IdsOfASet = 1_000_000_000_000;
+
+    private (int Index, int Count) Shard => place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
+
+    /// <summary>Its ids lie above the first number, up to the second.</summary>
+    private (long After, long Last) Range => Shard.Count is > 1 and var count
+        ? (count * IdsOfASet, (count + 1) * IdsOfASet)
+        : (0, long.MaxValue);
+
+    /// <summary>Marks the tables that a declaration creates with their sequence.</summary>
     public static void NoteNewTables(TableTransaction tables, TableCatalog next, TableSchema declared)
     {
         foreach (var (name, _, _) in next.Tables.Where(one => tables.Catalog.Root.Find(one.Name) is null))
@@ -42,44 +56,30 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     public long Next()
     {
         var tables = table.ToChange();
-        var used = Math.Max(first - 1, LastUsed(tables));
-        var (index, count) = place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
-        if (count > 1 && first == 1 && !IsFromTheStart(tables))
-            throw tables.Fail(new(
-                $"{table.Name} is older than its sequence, so another shard may have any key. Declare the sequence "
-                + "with a first id above the keys of all shards, and at least 2"));
-        if (KeyAbove(tables, used) is { } highest)
-        {
-            // Other shards may have such rows too, with the ids that this one would hand out.
-            if (count > 1 && tables.Copying is null && (LastUsed(tables) == 0 || (highest - 1) % count != index))
-                throw tables.Fail(new(
-                    $"{table.Name} has the key {highest}, which is not from its sequence. In a set of shards, declare "
-                    + "the sequence with a first id above the keys of all shards"));
-            used = highest;
-        }
-
-        used = Math.Max(used, HighestReferred(tables));
-        if (used > long.MaxValue - count)
+        var (index, count) = Shard;
+        var used = Math.Max(Math.Max(first - 1, Range.After), LastUsed(tables));
+        used = Math.Max(KeyAbove(tables, used) ?? used, HighestReferred(tables));
+        if (used > Range.Last - count)
             throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
         var next = used + 1 + ((index + count - (used % count)) % count);
         Store(tables, next);
         return next;
     }
 
-    /// <summary>A handler adds a row. A shard cannot know the keys of the others, so it keeps to its own ids.</summary>
+    /// <summary>A handler adds a row.</summary>
     public void Adds(TableTransaction tables, long key)
     {
-        if (place() is { } shard && tables.Copying is null && key >= first && (key - 1) % shard.Count != shard.Index)
+        if (IsInRange(key) && (key - 1) % Shard.Count != Shard.Index)
             throw tables.Fail(new(
-                $"another shard's sequence can hand out {key}, so it cannot be a key of {table.Name} here. To import "
-                + "rows with their ids, declare the sequence with a first id above them"));
+                $"another shard's sequence can hand out {key}, so it cannot be a key of {table.Name} here. Take a new "
+                + "id, or, to copy the rows of another set, give this set another number of shards"));
         Uses(tables, key);
     }
 
     /// <summary>A key must never become a new id, even when its row is gone.</summary>
     public void Uses(TableTransaction tables, long key)
     {
-        var used = Math.Max(key, LastUsed(tables));
+        var used = Math.Max(IsInRange(key) ? key : 0, LastUsed(tables));
         if (used > Stored(tables, table.Name))
             Store(tables, used);
     }
@@ -91,6 +91,8 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
 
     private static long Stored(TableTransaction tables, string name) =>
         new CompactReader(tables.Rows.Find(KeyOf(name))?.Value ?? default).Number();
+
+    private bool IsInRange(long key) => key > Range.After && key <= Range.Last;
 
     /// <summary>A table that a migration fills continues the sequences of its sources, whatever their names.</summary>
     private IEnumerable<string> Names() => release.Migrations.All
@@ -115,23 +117,29 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
             var prefix = KeyBytes.PrefixOf(IsFromTheStart(tables)
                 ? reference.Id
                 : tables.Complete(tables.Binding[reference.Table], reference, "a new id").Id);
-            if (tables.Rows.Between(TableHead.Entries, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
-                    .FirstOrDefault() is { } last)
-                highest = Math.Max(highest, long.Parse(
-                    KeyJson.Of(last.Name.Span[prefix.Length..], bound.Key.Stored), CultureInfo.InvariantCulture));
+            if (LastAbove(tables, TableHead.Entries, prefix, highest) is { } last)
+                highest = long.Parse(
+                    KeyJson.Of(last.Name.Span[prefix.Length..], bound.Key.Stored), CultureInfo.InvariantCulture);
         }
 
         return highest;
     }
 
-    /// <summary>The highest key of the table if it is above an id, or null.</summary>
-    private long? KeyAbove(TableTransaction tables, long id)
+    /// <summary>The highest key of the table above an id, or null.</summary>
+    private long? KeyAbove(TableTransaction tables, long id) =>
+        tables.Charge(LastAbove(tables, TableHead.Data, table.BoundIn(tables).Stored.Prefix, id)) is { } row
+            ? (long)table.KeyIn(tables, row)
+            : null;
+
+    /// <summary>The last row or index entry whose name begins with a number above an id, within the range.</summary>
+    private Row? LastAbove(TableTransaction tables, RowTable stored, byte[] prefix, long id)
     {
-        var bound = table.BoundIn(tables);
-        var low = new CompactWriter().Raw(bound.Stored.Prefix).Byte(KeyBytes.NotNull).Integer(id).Written.Span;
-        var last = tables.Rows.Between(
-            TableHead.Data, [.. low, 0], KeyBytes.After(bound.Stored.Prefix), isDescending: true, tables.Rows.Changes);
-        return tables.Charge(last.FirstOrDefault()) is { } row ? (long)table.KeyIn(tables, row) : null;
+        return tables.Rows.Between(
+            stored, After(Math.Max(id, Range.After)), After(Range.Last), isDescending: true, tables.Rows.Changes)
+            .FirstOrDefault();
+
+        byte[] After(long key) =>
+            KeyBytes.After(new CompactWriter().Raw(prefix).Byte(KeyBytes.NotNull).Integer(key).Written.ToArray());
     }
 
     private void Store(TableTransaction tables, long used)

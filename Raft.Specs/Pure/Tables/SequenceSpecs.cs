@@ -107,58 +107,37 @@ public sealed class SequenceSpecs : CorrectionBench
     }
 
     [Fact]
-    public void A_shard_has_its_own_ids_and_takes_imported_ones_only_below_the_first()
+    public void A_shard_counts_in_the_range_of_its_set_and_takes_any_key_but_those_of_the_other_shards()
     {
-        Start(first: 100);
-        Machine.BecomeShard(new("set", Index: 1, Count: 4));
-
-        Do(() => _items.Set(99, 0));
-        Assert.Contains("first id above them", Fails(() => Do(() => _items.Set(100, 0))));
-
-        Assert.Equal([102, 106, 110], Take(3));
-        Do(() => _items.Set(106, 0));
-    }
-
-    [Fact]
-    public void A_shard_with_rows_from_before_its_sequence_needs_a_first_id_above_them()
-    {
-        Deploy(release => _items = release.Has<long, int>());
-        Do(() => _items.Set(2, 0));
+        const long set = 4_000_000_000_000;
         Start();
         Machine.BecomeShard(new("set", Index: 1, Count: 4));
 
-        Assert.Contains("above the keys of all shards", Fails(() => Take(1)));
+        Do(() => Array.ForEach([99, set, set + 1_000_000_000_001], key => _items.Set(key, 0)));
+        Assert.Contains("another shard's sequence", Fails(() => Do(() => _items.Set(set + 1, 0))));
+
+        Assert.Equal([set + 2, set + 6, set + 10], Take(3));
+        Do(() => _items.Set(set + 22, 0));
+        Assert.Equal([set + 26], Take(1));
     }
 
     [Fact]
-    public void Even_an_empty_shard_needs_a_first_id_if_its_table_is_older_than_the_sequence()
+    public void A_table_that_begins_with_its_sequence_has_ids_while_a_reference_to_it_is_built()
     {
-        Deploy(release => _items = release.Has<long, int>());
-        Start();
-        Machine.BecomeShard(new("set", Index: 1, Count: 4));
-        Assert.Contains("above the keys of all shards", Fails(() => Take(1)));
-
-        Start(first: 100);
-        Machine.BecomeShard(new("set", Index: 1, Count: 4));
-
-        Assert.Equal([102], Take(1));
-    }
-
-    [Fact]
-    public void A_table_that_begins_with_its_sequence_needs_no_first_id_whichever_release_leads_then()
-    {
-        Deploy(release => release.Has<int, int>("other"));
-        Commit(new OpenTables(Declare).Engine.Declaration);
-        Deploy(Declare);
-        Machine.BecomeShard(new("set", Index: 1, Count: 4));
-
-        Assert.Equal([2, 6], Take(2));
-
-        void Declare(OpenTables release)
+        RaftTable<int, Loose> notes = null!;
+        Deploy(release =>
         {
-            release.Has<int, int>("other");
             _ids = release.Numbers(release.Has<long, int>());
-        }
+            notes = release.Has<int, Loose>("notes");
+        });
+        Load(notes, 9, _ => new(-1));
+        Deploy(release =>
+        {
+            _ids = release.Numbers(release.Has<long, int>());
+            release.Has<int, Note>("notes");
+        });
+
+        Assert.Equal([1], Take(1));
     }
 
     [Fact]
