@@ -29,12 +29,16 @@ internal sealed record TablesBody(IReadOnlyList<Actors.Machines.TableSummary> It
 /// <summary>The entry that has dropped an index, has begun its build, or has upgraded the format.</summary>
 internal sealed record TablesChangedBody(long Index);
 
+/// <summary>The entry that has cancelled a job, or has found it done.</summary>
+internal sealed record JobEndedBody(long Index, bool IsCancelled, long RowsDone);
+
 /// <summary>Reads and writes these bodies without reflection.</summary>
 [JsonSerializable(typeof(FailuresBody))]
 [JsonSerializable(typeof(DismissedBody))]
 [JsonSerializable(typeof(TablesBody))]
 [JsonSerializable(typeof(Actors.Machines.RowsPage))]
 [JsonSerializable(typeof(TablesChangedBody))]
+[JsonSerializable(typeof(JobEndedBody))]
 [JsonSerializable(typeof(ClockBody))]
 [JsonSerializable(typeof(ClockResetBody))]
 internal sealed partial class MachineJson : JsonSerializerContext

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.AspNetCore;
 
@@ -43,24 +44,36 @@ internal static class TablesApi
     public static Task AcceptFill(GroupSite site, HttpContext context) =>
         OrderByName(site, context, TableRequestKind.AcceptFill);
 
-    public static Task CancelJob(GroupSite site, HttpContext context) =>
-        OrderByName(site, context, TableRequestKind.CancelJob);
+    public static async Task CancelJob(GroupSite site, HttpContext context)
+    {
+        if (await Order(site, context, TableRequestKind.CancelJob) is { } done
+            && JobMessages.Read(done.Result) is { } job)
+            await context.Response.WriteAsJsonAsync(
+                new JobEndedBody(done.Index, job.State == RaftJobState.Cancelled, job.RowsDone),
+                MachineJson.Bodies.JobEndedBody);
+    }
 
     /// <summary>Returns false after an answer with the error. It needs no replica.</summary>
     public static async Task<bool> HasTables(GroupSite site, HttpContext context) =>
         site.Group.Link.Tables is not null || await Begin(site, context) is not null;
 
-    private static Task OrderByName(GroupSite site, HttpContext context, TableRequestKind kind) => Order(
-        site, context,
-        TableMessages.Request(kind, Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!)));
-
-    /// <summary>The leader carries it out, so this host needs no replica.</summary>
-    private static async Task Order(GroupSite site, HttpContext context, ReadOnlyMemory<byte> request)
+    private static async Task OrderByName(GroupSite site, HttpContext context, TableRequestKind kind)
     {
-        if (await ContentsApi.Read(context) is { } asked && await HasTables(site, context)
-            && await AdminRequestsApi.Order(site, context, request, asked) is { } done)
+        if (await Order(site, context, kind) is { } done)
             await context.Response.WriteAsJsonAsync(
                 new TablesChangedBody(done.Index), MachineJson.Bodies.TablesChangedBody);
+    }
+
+    /// <summary>
+    /// Returns null after an answer with the error. The leader carries it out, so this host needs no replica.
+    /// </summary>
+    private static async Task<CommandAnswer.Committed?> Order(
+        GroupSite site, HttpContext context, TableRequestKind kind)
+    {
+        var name = Encoding.UTF8.GetBytes((string)context.Request.RouteValues["name"]!);
+        return await ContentsApi.Read(context) is { } asked && await HasTables(site, context)
+            ? await AdminRequestsApi.Order(site, context, TableMessages.Request(kind, name), asked)
+            : null;
     }
 
     /// <summary>The problems of an index or a migration quote rows.</summary>

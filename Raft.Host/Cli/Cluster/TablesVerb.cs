@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Machines;
 using Raft.AspNetCore;
 using Raft.Host.Api;
 using Raft.Host.Client;
@@ -28,7 +29,7 @@ internal sealed class TablesVerb : ClientVerb
         HelpName = "PROPERTY",
     };
 
-    private readonly Option<string> _cancel = new("--cancel-job")
+    private readonly Option<long?> _cancel = new("--cancel-job")
     {
         Description = "End a job of the application. The rows that it has done stay changed",
         HelpName = "NUMBER",
@@ -55,20 +56,15 @@ internal sealed class TablesVerb : ClientVerb
     {
         var (drop, rebuild, accept) = (line.GetValue(_drop), line.GetValue(_rebuild), line.GetValue(_accept));
         var job = line.GetValue(_cancel);
-        if (new[] { drop, rebuild, accept, job }.OfType<string>().Count() > 1)
+        if (new object?[] { drop, rebuild, accept, job }.OfType<object>().Count() > 1)
             throw new UsageException("give only one of --drop-index, --rebuild-index, --accept-fill and --cancel-job");
         if (accept is not null)
             return await AcceptFill(line, accept, cancel);
-        if (Set is not null && (drop ?? rebuild ?? job) is null && !WantsJson(line))
+        if (job is not null)
+            return await CancelJob(line, job.Value, cancel);
+        if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))
             return await ListShards(line, Set, cancel);
         using var cluster = Set is null ? MachineGroup(line) : throw NeedsOneGroup(Set);
-        if (job is not null)
-        {
-            var ended = await cluster.Write(
-                HttpMethod.Delete, $"/v1/jobs/{Uri.EscapeDataString(job)}", null, null, cancel);
-            return Report(line, ended, output => output.WriteLine($"job {job} has ended"));
-        }
-
         if ((drop ?? rebuild) is not { } index)
         {
             var listed = await cluster.Get("/v1/tables", cancel);
@@ -98,6 +94,30 @@ internal sealed class TablesVerb : ClientVerb
         }
 
         return code;
+    }
+
+    /// <summary>In a set, the number of a job tells its shard.</summary>
+    private async Task<int> CancelJob(ParseResult line, long id, CancellationToken cancel)
+    {
+        var answer = Set is null ? await Cancel(MachineGroup(line)) : await CancelInShard(Set);
+        return Report(line, answer, output => output.WriteLine(
+            answer.Read(MachineJson.Bodies.JobEndedBody) is var job && job.IsCancelled
+                ? $"job {id} is cancelled, and the {job.RowsDone} rows that it has done stay changed"
+                : $"job {id} was done already, with {job.RowsDone} rows"));
+
+        async Task<HttpAnswer> Cancel(ClusterClient group)
+        {
+            using (group)
+                return await group.Write(HttpMethod.Delete, $"/v1/jobs/{id}", null, null, cancel);
+        }
+
+        async Task<HttpAnswer> CancelInShard(EmbeddedSet set)
+        {
+            using var hosts = Cluster(line);
+            var shard = set.Shards.ElementAt(JobRecords.ShardOf(id, set.Count));
+            var (group, unknown) = await EmbeddedGroup.Find(hosts, set.Roots, shard.Group, cancel);
+            return unknown ?? await Cancel(MachineGroup(line, group));
+        }
     }
 
     /// <summary>A shard without that fill ignores the request, so an interrupted run can be repeated.</summary>

@@ -26,7 +26,7 @@ internal static class PlacedParcels
     {
         Services = services => services.AddSingleton(release).AddRaftClient<Parcels>("bank"),
         OtherMachine = (akka, section) => akka.WithRaftShards<Parcels>(
-            "bank", shards, section, request => (request as Add)?.Depot ?? ((Weigh)request).Depot),
+            "bank", shards, section, request => (request as Add)?.Depot ?? (request as Weigh)?.Depot ?? ""),
     };
 
     private sealed record MisnamedParcel(int Mass);
@@ -36,6 +36,9 @@ internal static class PlacedParcels
 
     [RaftType("weigh")]
     public sealed record Weigh(string Depot) : IRaftQuery<int>;
+
+    [RaftType("inspect")]
+    public sealed record Inspect : IRaftJob;
 
     private sealed record Parcel(int Weight);
 
@@ -116,6 +119,7 @@ internal static class PlacedParcels
             var parcels = Table<int, TRow>("parcels");
             Command((Add add) =>
                 Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
+            Job((Inspect _) => parcels.Seek(), (_, _, _) => { });
             Query((Weigh _) => count(parcels), inBackground: true);
             return parcels;
         }

@@ -222,6 +222,26 @@ public sealed class PlacedTablesSpecs
     }
 
     [Fact]
+    public async Task The_number_of_a_job_finds_its_shard_and_a_cancellation_says_how_the_job_has_ended()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+        var jobs = await client.SendAll(new Inspect());
+
+        var early = await Cancel(jobs[1]);
+        release.Pace(256);
+        await client.WaitForJob(jobs[0].Id).WaitAsync(Calls.Limit);
+        var late = await Cancel(jobs[0]);
+
+        Assert.Contains($"job {jobs[1].Id} is cancelled", early.Output);
+        Assert.Contains($"job {jobs[0].Id} was done already", late.Output);
+
+        Task<CliRun> Cancel(RaftJob job) => set.Online(0, "tables", "--group", "bank", "--cancel-job", $"{job.Id}");
+    }
+
+    [Fact]
     public async Task No_shard_is_activated_while_a_member_of_another_has_other_steps()
     {
         var release = new Release();
