@@ -14,7 +14,7 @@ internal sealed class ChorePace
     /// While others call, a step begins after this multiple of the time in which the leader has computed the last one.
     /// Sending, applying and saving its rows costs the group several times as much as that.
     /// </summary>
-    private const int TimesTheWork = 8;
+    private const int TimesTheWork = 4;
 
     private static readonly TimeSpan LongStep = TimeSpan.FromMilliseconds(8), ShortStep = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);

@@ -33,7 +33,7 @@ public sealed class ChorePaceSpecs
     }
 
     [Theory]
-    [InlineData(2, 16)]
+    [InlineData(2, 8)]
     [InlineData(900, 1400)]
     public void After_another_call_one_step_is_short_and_is_followed_by_a_pause(int work, int next)
     {
