@@ -232,7 +232,7 @@ public sealed class PlacedTablesSpecs
 
         var early = await Cancel(jobs[1]);
         release.Pace(256);
-        await client.WaitForJob(jobs[0].Id).WaitAsync(Calls.Limit);
+        await Wait.For("the other is done", () => client.GetJob(jobs[0].Id), job => job?.State == RaftJobState.Done);
         var late = await Cancel(jobs[0]);
 
         Assert.Contains($"job {jobs[1].Id} is cancelled", early.Output);
