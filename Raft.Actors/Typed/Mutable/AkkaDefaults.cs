@@ -37,16 +37,13 @@ internal static class AkkaDefaults
         return found;
     }
 
-    /// <summary>The members of a class that Akka's JSON sets. There are none if it cannot store the class.</summary>
+    /// <summary>The members of a class that Akka's JSON writes. There are none if it cannot store the class.</summary>
     public static AkkaMember[] MembersOf(AkkaFormat format, Type type)
     {
         try
         {
-            var record = format.ContractOf(type) as JsonObjectContract;
-            return [.. from property in PropertiesOf(record)
-                       let member = new AkkaMember(format, record!, property)
-                       where member.IsParameter || property.Writable
-                       select member];
+            var record = ContractOf(format, type);
+            return [.. PropertiesOf(record).Select(property => new AkkaMember(format, record!, property))];
         }
         catch (Exception unusual) when (unusual is not OutOfMemoryException)
         {

@@ -1,13 +1,14 @@
 using System.ComponentModel;
+using System.Reflection;
+using System.Reflection.Emit;
 using Newtonsoft.Json.Serialization;
 
 namespace Raft.Actors.Machines;
 
-/// <summary>A member of a class that Akka's JSON writes and reads.</summary>
+/// <summary>A member of a class that Akka's JSON writes.</summary>
 internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, JsonProperty property)
 {
     private readonly JsonProperty? _parameter = owner.CreatorParameters.GetClosestMatchProperty(property.PropertyName!);
-    private Written? _last;
 
     /// <summary>Its name in the JSON.</summary>
     public string Name => property.PropertyName!;
@@ -15,27 +16,41 @@ internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, Js
     /// <summary>Its name with that of its class, for a message.</summary>
     public string Title => $"{TypeNames.Show(owner.UnderlyingType)}.{Name}";
 
-    /// <summary>The names of its class and of itself. Akka's JSON stores both.</summary>
-    public string Path { get; } = $"{owner.UnderlyingType}.{property.PropertyName}";
+    /// <summary>The names of its class and of itself, which Akka's JSON stores, and whether it is ever read.</summary>
+    public string Path => field ??= $"{owner.UnderlyingType}.{Name}{(IsNeverRead ? "()" : "")}";
 
     public bool IsParameter => _parameter is not null;
+
+    /// <summary>Whether it has no setter, so that only a constructor gives it a value.</summary>
+    public bool IsNeverRead => !IsParameter && !property.Writable;
+
+    /// <summary>The field that has its value; or null if its getter computes that.</summary>
+    public FieldInfo? Field { get; } = FieldOf(property);
 
     public bool IsMarked => property.AttributeProvider?.GetAttributes(inherit: true)
         .Any(one => one is SinceAttribute or DefaultValueAttribute) == true;
 
-    public object? ValueIn(object read) => property.ValueProvider!.GetValue(read);
-
     /// <summary>Whether an object has zero, false or null in this member.</summary>
-    public bool IsZeroIn(object read) => Equals(ValueIn(read), JsonContracts.ZeroOf(property.PropertyType!));
+    public bool IsZeroIn(object read) => Equals(Field!.GetValue(read), JsonContracts.ZeroOf(property.PropertyType!));
 
     /// <summary>Its default by the reading of an empty object, which a parameter does not need; or null.</summary>
     public MemberDefault? DefaultIn(Lazy<object?> empty) => _parameter is not null
         ? Default(() => _parameter.DefaultValue ?? JsonContracts.ZeroOf(_parameter.PropertyType!))
-        : empty.Value is { } read ? Default(() => ValueIn(read)) : null;
+        : Field is not null && !IsNeverRead && empty.Value is { } read ? Default(() => Field.GetValue(read)) : null;
 
-    /// <summary>Its value in an object. The hash of that value saves writing it again for each command.</summary>
-    public MemberDefault? DefaultIn(object read, ulong hash) =>
-        (_last is { } last && last.Hash == hash ? last : _last = new(hash, Default(() => ValueIn(read)))).Default;
+    private static FieldInfo? FieldOf(JsonProperty property)
+    {
+        const BindingFlags own =
+            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        var (type, name) = (property.DeclaringType!, property.UnderlyingName!);
+        if (type.GetProperty(name, own)?.GetMethod is not { } getter)
+            return type.GetField(name, own);
+        return Instructions.In(getter)
+            .Where(one => one.Code.OperandType is OperandType.InlineField or OperandType.InlineMethod).ToList()
+            is [var only] && only.Code == OpCodes.Ldfld
+            ? getter.Module.ResolveField(only.Operand, type.GetGenericArguments(), null)
+            : null;
+    }
 
     private MemberDefault? Default(Func<object?> get)
     {
@@ -51,7 +66,7 @@ internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, Js
         }
     }
 
-    /// <summary>Compares two texts by their values. The machine may have changed the original object since.</summary>
+    /// <summary>Compares two texts by their values.</summary>
     private bool Means(string first, string json)
     {
         try
@@ -64,6 +79,4 @@ internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, Js
             return false;
         }
     }
-
-    private sealed record Written(ulong Hash, MemberDefault? Default);
 }

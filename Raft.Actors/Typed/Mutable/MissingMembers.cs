@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Machines;
 
@@ -14,8 +13,6 @@ internal sealed class MissingMembers(AkkaFormat format)
     // The machine does not learn which of its snapshots are durable, so it keeps more than the two of a node.
     private const int MostStarts = 8;
 
-    private const int LongestConstant = 4 << 10;
-
     private const string IfUnsteady = "; if its initializer has read a clock or made a GUID, skip the rollback below: "
         + "replace the initializer by a constant, deploy that on all nodes with a higher raft.replay.generation, and "
         + "then reset one follower after the other (raft reset)";
@@ -29,27 +26,8 @@ internal sealed class MissingMembers(AkkaFormat format)
     public int Revision => _revision;
 
     /// <summary>Hashes a reading. Call it before the machine gets the objects, because it may change them.</summary>
-    public MissingValues? ValuesIn(StoredObjects? stored)
-    {
-        if (stored is null)
-            return null;
-        var found = new MissingValues(FieldHash.Empty.And(stored.Json.Span).Value);
-        var hasher = new ValueHasher(format, stored, MembersOf);
-        foreach (var (owner, lacks) in stored.All)
-        {
-            foreach (var member in lacks.Length == 0 ? [] : MembersOf(owner.GetType()))
-            {
-                if (!lacks.Contains(member.Name))
-                    continue;
-                var values = MemberValues.Of(hasher.Of(member, owner));
-                found.Add(member, found.ByMember.ContainsKey(member)
-                    ? values
-                    : values with { Constant = member.DefaultIn(owner, values.First) });
-            }
-        }
-
-        return found;
-    }
+    public MissingValues? ValuesIn(StoredObjects? stored) =>
+        stored is null ? null : new FilledValues(stored, MembersOf).Find();
 
     /// <summary>A snapshot is about to replace the state.</summary>
     public void Restored(StoredObjects? snapshot)
@@ -100,16 +78,10 @@ internal sealed class MissingMembers(AkkaFormat format)
             var readings = _starts.SelectMany(start => start.Readings).ToList();
             var to = new CompactWriter().Number(readings.Count);
             readings.ForEach(reading => to.Fixed((long)reading.Source));
-            var facts = readings.SelectMany((reading, at) => reading.ByMember.Select(
-                one => (one.Key.Path, one.Value.Hash, Text: TextOf(one.Value), Bit: 1L << at)));
-            foreach (var member in facts.GroupBy(fact => fact.Path))
-            {
-                var bits = member.ToLookup(fact => (fact.Hash, fact.Text), fact => fact.Bit);
-                to.Text(member.Key).Number(bits.Count);
-                foreach (var same in bits)
-                    to.Fixed((long)same.Key.Hash).Text(same.Key.Text).Number(same.Aggregate((all, bit) => all | bit));
-            }
-
+            var facts = readings.SelectMany(
+                (reading, at) => reading.ByPath.Select(one => (Path: one.Key, one.Value.Text, Bit: 1L << at)));
+            foreach (var same in facts.GroupBy(fact => (fact.Path, fact.Text), fact => fact.Bit))
+                to.Text(same.Key.Path).Text(same.Key.Text).Number(same.Aggregate((all, bit) => all | bit));
             return to.Written;
         }
     }
@@ -123,40 +95,32 @@ internal sealed class MissingMembers(AkkaFormat format)
         var own = ReadingsOf(sources);
         while (!from.Complete && !from.Broken)
         {
-            var path = from.Text();
-            for (var left = from.Number(); left > 0 && !from.Broken; left--)
+            var (path, before, bits) = (from.Text(), from.Text(), from.Number());
+            foreach (var (bit, _, now) in own[path])
             {
-                var (hash, text, bits) = ((ulong)from.Fixed(), from.Text(), from.Number());
-                foreach (var (bit, member, now) in own[path])
-                {
-                    if ((bits & bit) != 0 && now.Hash != hash && EditOf(member, text, now.Constant) is { } edit)
-                        return edit + IfUnsteady;
-                }
+                if ((bits & bit) != 0 && now.Text != before)
+                    return EditOf(now.Member.Title + path[now.Member.Path.Length..], before, now.Constant) + IfUnsteady;
             }
         }
 
         return null;
     }
 
-    private static string TextOf(MemberValues values) =>
-        values.Constant?.Json is { Length: <= LongestConstant } json ? json : "";
+    private static string EditOf(string title, string before, string? now) =>
+        now is null || before.StartsWith(MemberValues.Various)
+            ? $"stored data lacks {title}, which now gets other values than before"
+            : $"the default of {title} was {before}, and is now {now}";
 
-    /// <summary>A constant gets another hash if its class gains or loses a member, and that is no edit.</summary>
-    private static string? EditOf(AkkaMember member, string before, MemberDefault? now) =>
-        before.Length == 0 || now is null
-            ? $"stored data lacks {member.Title}, which now gets other values than before"
-            : now.EditSince(before);
-
-    /// <summary>What this start has found in the sources that it has read too, by the members' paths.</summary>
-    private ILookup<string, (long Bit, AkkaMember Member, MemberValues Values)> ReadingsOf(List<ulong> sources)
+    /// <summary>What this start has found in the sources that it has read too, by the paths.</summary>
+    private ILookup<string, (long Bit, string Path, MemberValues Values)> ReadingsOf(List<ulong> sources)
     {
         lock (_lock)
         {
             return (from reading in _starts[0].Readings
                     let at = sources.IndexOf(reading.Source)
                     where at >= 0
-                    from one in reading.ByMember
-                    select (1L << at, Member: one.Key, one.Value)).ToLookup(one => one.Member.Path);
+                    from one in reading.ByPath
+                    select (1L << at, Path: one.Key, one.Value)).ToLookup(one => one.Path);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 
@@ -11,9 +12,10 @@ namespace Raft.Actors.Machines;
 internal sealed class SinceDefaults : IDescribedTypes
 {
     // The description of a RaftMachine begins with another byte, and a group can move from one class to the other.
-    private const byte Format = 0x81;
+    private const byte Format = 0x82;
 
-    private const int MostBytes = 64 << 10;
+    // The paths repeat the names of their classes, so compression leaves a few bytes for each member.
+    private const int MostBytes = 64 << 10, MostPlainBytes = 4 << 20;
 
     private readonly Dictionary<string, MemberDefault> _byStoredPath = [];
     private readonly HashSet<Type> _seen = [];
@@ -45,20 +47,40 @@ internal sealed class SinceDefaults : IDescribedTypes
 
     public byte[]? DescribeTypes()
     {
-        var to = new CompactWriter().Byte(Format).Blob(_missing is null ? [] : _missing.Describe().Span);
+        var to = new CompactWriter().Blob(_missing is null ? [] : _missing.Describe().Span);
         foreach (var (path, one) in _byStoredPath.Where(one => one.Value.IsUsed))
             to.Text(path).Text(one.Json);
-        _isTooLarge = to.Written.Length > MostBytes;
-        return _isTooLarge ? null : to.Written.ToArray();
+        var packed = Pack(to.Written.Span);
+        _isTooLarge = packed is null;
+        return packed;
+    }
+
+    /// <summary>Returns null if the description is too large.</summary>
+    public static byte[]? Pack(ReadOnlySpan<byte> plain)
+    {
+        var packed = new byte[Math.Min(MostBytes, BrotliEncoder.GetMaxCompressedLength(plain.Length))];
+        return plain.Length <= MostPlainBytes && BrotliEncoder.TryCompress(plain, packed, out var length, 2, 22)
+            ? new CompactWriter().Byte(Format).Number(plain.Length).Blob(packed.AsSpan(0, length)).Written.ToArray()
+            : null;
+    }
+
+    /// <summary>Returns null for the description of another kind of machine.</summary>
+    public static byte[]? Unpack(byte[] description)
+    {
+        var from = new CompactReader(description);
+        if (from.Byte() != Format)
+            return null;
+        var plain = new byte[Math.Clamp(from.Number(), 0, MostPlainBytes)];
+        return BrotliDecoder.TryDecompress(from.Blob().Span, plain, out _) ? plain : null;
     }
 
     public ITypeChanges ChangesSince(byte[] description) => new Changes(this, description);
 
     private string? EditSince(byte[] description)
     {
-        var from = new CompactReader(description);
-        if (from.Byte() != Format)
+        if (Unpack(description) is not { } plain)
             return null;
+        var from = new CompactReader(plain);
         var missing = from.Blob();
         while (!from.Complete && !from.Broken)
         {

@@ -7,8 +7,8 @@ namespace Raft.Actors.Machines;
 /// <param name="Json">The bytes that they were read from.</param>
 internal sealed record StoredObjects(ReadOnlyMemory<byte> Json)
 {
-    /// <summary>Each object, with the names of its members that the JSON lacks.</summary>
-    public List<(object Value, string[] Lacks)> All { get; } = [];
+    /// <summary>Each object, where it ends in the JSON, and the names of its members that the JSON lacks.</summary>
+    public List<(object Value, int Position, string[] Lacks)> All { get; } = [];
 }
 
 /// <summary>
@@ -26,6 +26,7 @@ internal sealed class MemberReader : JsonTextReader
     private readonly List<string> _lacking = [];
     private string[] _lacks = [];
     private int _ended;                         // how many of the last members belong to the object that has ended
+    private bool _isReported;                   // whether an object was made of those
 
     /// <summary>Becomes the reader of this thread until it is closed.</summary>
     /// <param name="json">The bytes.</param>
@@ -42,12 +43,13 @@ internal sealed class MemberReader : JsonTextReader
     public static void Made(object value, string[] members)
     {
         if (_current is { _objects: { } objects } reader)
-            objects.All.Add((value, reader.Lacking(members)));
+            objects.All.Add((value, reader.LinePosition, reader.Lacking(members)));
     }
 
     public override bool Read()
     {
-        DropEnded();
+        _members.RemoveRange(_members.Count - _ended, _ended);
+        (_ended, _isReported) = (0, false);
         // Newtonsoft reads most values with other methods, so a null shows only at the next token.
         if (TokenType == JsonToken.Null && _members is [.., var last] && last.Depth == Depth)
             _members[^1] = last with { IsNull = true };
@@ -83,18 +85,12 @@ internal sealed class MemberReader : JsonTextReader
         _lacking.Clear();
         foreach (var member in members)
         {
-            if (IsNull(member) is null)
+            if (_isReported || IsNull(member) is null)
                 _lacking.Add(member);
         }
 
         // A converter can make more objects of JSON that it has buffered. All their members count as missing.
-        DropEnded();
+        _isReported = true;
         return _lacking.SequenceEqual(_lacks) ? _lacks : _lacks = [.. _lacking];
-    }
-
-    private void DropEnded()
-    {
-        _members.RemoveRange(_members.Count - _ended, _ended);
-        _ended = 0;
     }
 }

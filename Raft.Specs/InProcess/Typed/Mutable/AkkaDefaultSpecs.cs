@@ -51,9 +51,9 @@ public sealed class AkkaDefaultSpecs : TestKit
     /// <summary>Akka stores the name of a class, so the second stands in for the first with the first's name.</summary>
     private string? EditsOf<TBefore, TAfter>()
     {
-        var before = TypesOf<TBefore>().DescribeTypes()!;
+        var before = SinceDefaults.Unpack(TypesOf<TBefore>().DescribeTypes()!)!;
         var renamed = Encoding.Latin1.GetString(before).Replace(typeof(TBefore).Name, typeof(TAfter).Name);
-        return TypesOf<TAfter>().ChangesSince(Encoding.Latin1.GetBytes(renamed))?.Edits
+        return TypesOf<TAfter>().ChangesSince(SinceDefaults.Pack(Encoding.Latin1.GetBytes(renamed))!)?.Edits
             ?.Replace(typeof(TAfter).Name, typeof(TBefore).Name);
     }
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using Akka.TestKit.Xunit2;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
 using Raft.Actors.Machines;
 
 namespace Raft.Specs.InProcess.Typed.Mutable;
@@ -35,13 +37,16 @@ public sealed class MemberKindSpecs : TestKit
         { typeof(Plain<>), "Vat was 19, and is now 21" },
         { typeof(Optional<>), "Vat was 19, and is now 21" },
         { typeof(Polymorphic<>), "Tax was {Flat," },
-        { typeof(Subclass<>), "and is now {Fixed," },
+        { typeof(Subclass<>), "Rule was {Flat}, and is now {Fixed}" },
         { typeof(BehindInterface<>), "Plan was {Free}, and is now {Paid}" },
-        { typeof(Listed<>), "Taxes was {List," },
+        { typeof(Listed<>), "Taxes[].Percent was 19, and is now 21" },
         { typeof(PrivateSetter<>), "Fee was {Money," },
         { typeof(Guarded<>), "Vat was 19, and is now 21" },
         { typeof(Computed<>), "Vat was 19, and is now 21" },
         { typeof(SetByAnother<>), "Vat was 19, and is now 21" },
+        { typeof(WithoutSetter<>), "Vat was 19, and is now 21" },
+        { typeof(WithField<>), "Vat was 19, and is now 21" },
+        { typeof(Mapped<>), "Rates[].value, which now gets other values" },
     };
 
     [Theory]
@@ -68,6 +73,46 @@ public sealed class MemberKindSpecs : TestKit
     {
         Assert.Null(EditsOf<Rev2>(kind, [Tea, Meal], [Tea, Meal]));
         Assert.Contains("Vat, which now gets other values", EditsOf<Rev3>(kind, [Tea, Meal], [Tea, Meal]));
+    }
+
+    [Fact]
+    public void Such_a_value_can_get_a_wider_type_or_more_members() =>
+        Assert.Null(EditsOf(typeof(Varying.Rev1), typeof(Varying.Rev2), [Tea, Meal], [Tea, Meal]));
+
+    [Fact]
+    public void A_stored_object_as_a_default_cannot_be_replaced_by_one_that_equals_only_the_first()
+    {
+        string[] stored = [.. ((string[])["DE", "FR"]).Select(country => $$"""{{Tea}},"To":{"Name":"{{country}}"}""")];
+
+        Assert.Null(EditsOf<Rev1>(typeof(Shipped<>), stored, stored));
+        Assert.Contains("Billing was the stored object", EditsOf<Rev3>(typeof(Shipped<>), stored, stored));
+    }
+
+    [Fact]
+    public void The_check_runs_no_getter()
+    {
+        Assert.Null(EditsOf(typeof(Counting), typeof(Counting), [Tea, Meal], [Tea, Meal]));
+        Assert.Equal(0, Counting.Calls);
+    }
+
+    [Fact]
+    public void A_written_null_stays_null_behind_a_converter_that_buffers_its_object()
+    {
+        var json = """{"Body":{"To":{"Name":"Ada"},"Note":null}}"""u8.ToArray().Append((byte)'\n').ToArray();
+
+        var read = AkkaFormat.Of(Sys).Read(AkkaFormat.JsonId, "", json, typeof(Envelope), Purpose.Stored, out _);
+
+        Assert.Null(((Envelope)read.Value!).Body.Note);
+    }
+
+    [Fact]
+    public void Ten_thousand_members_fit_into_a_description()
+    {
+        var plain = new CompactWriter();
+        foreach (var number in Enumerable.Range(0, 10_000))
+            plain.Text($"Shop.Orders.Model.Class{number / 10}.Property{number % 977}").Text("null").Number(3);
+
+        Assert.Equal(plain.Written.ToArray(), SinceDefaults.Unpack(SinceDefaults.Pack(plain.Written.Span)!));
     }
 
     [Fact]
@@ -106,8 +151,8 @@ public sealed class MemberKindSpecs : TestKit
     private string? EditsOf(Type first, Type second, string[] before, string[] after)
     {
         var name = (second.GenericTypeArguments.FirstOrDefault() ?? second).Name;
-        var described = Encoding.Latin1.GetString(AfterReading(first, before).DescribeTypes()!);
-        var renamed = Encoding.Latin1.GetBytes(described.Replace("Rev1", name));
+        var described = Encoding.Latin1.GetString(SinceDefaults.Unpack(AfterReading(first, before).DescribeTypes()!)!);
+        var renamed = SinceDefaults.Pack(Encoding.Latin1.GetBytes(described.Replace("Rev1", name)))!;
         return AfterReading(second, after).ChangesSince(renamed).Edits;
     }
 
@@ -237,6 +282,61 @@ public sealed class MemberKindSpecs : TestKit
         public int Vat { get; set; }
     }
 
+    private sealed class WithoutSetter<T>(List<string> lines)
+        where T : IRelease
+    {
+        public List<string> Lines { get; } = lines;
+
+        public int Vat { get; } = T.Vat;
+    }
+
+    private sealed class WithField<T>
+        where T : IRelease
+    {
+        private int _vat = T.Vat;
+
+        public int Vat { get => _vat; set => _vat = Math.Abs(value); }
+    }
+
+    private sealed class Mapped<T>
+        where T : IRelease
+    {
+        public Dictionary<string, int> Rates { get; set; } = new() { ["DE"] = T.Vat, ["FR"] = 40 - T.Vat };
+    }
+
+    private sealed record Shipped<T>(List<string> Lines, Tag To)
+        where T : IRelease
+    {
+        public Tag Billing { get; init; } =
+            T.Vat == 19 ? To ?? throw new ArgumentNullException(nameof(To)) : new("DE");
+    }
+
+    /// <summary>Its getter stands for one that fills a cache, or reads a clock.</summary>
+    private sealed class Counting
+    {
+        public static int Calls { get; private set; }
+
+        public List<string> Lines { get; set; } = [];
+
+        public int Total { get => field + ++Calls; set; }
+    }
+
+    private sealed record Letter(Tag To, string? Note = "usual");
+
+    private sealed record Envelope([property: JsonConverter(typeof(Buffering))] Letter Body);
+
+    private sealed class Buffering : JsonConverter
+    {
+        public override bool CanConvert(Type objectType) => true;
+
+        public override object? ReadJson(
+            JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
+            JObject.Load(reader).ToObject(objectType, serializer);
+
+        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
+            throw new NotSupportedException();
+    }
+
     private sealed record Traced(List<string> Lines)
     {
         [Since(2)]
@@ -270,6 +370,33 @@ public sealed class MemberKindSpecs : TestKit
     private sealed class Throwing
     {
         public string Name { get => field ?? throw new InvalidOperationException("it has no name"); set; }
+    }
+
+    private static class Varying
+    {
+        public sealed record Rev1(List<string> Lines)
+        {
+            public int Fee { get; init; } = Lines.Count;
+
+            public Narrow.Rate Tax { get; init; } = new(Lines.Count);
+        }
+
+        public sealed record Rev2(List<string> Lines)
+        {
+            public decimal Fee { get; init; } = Lines.Count * 1.0m;
+
+            public Wide.Rate Tax { get; init; } = new(Lines.Count);
+        }
+
+        public static class Narrow
+        {
+            public sealed record Rate(int Percent);
+        }
+
+        public static class Wide
+        {
+            public sealed record Rate(int Percent, string Note = "usual");
+        }
     }
 
     private static class Parameter
