@@ -125,6 +125,8 @@ public static class RaftCatalog
             using (part)
             {
                 var name = part.Group ?? "the tables";
+                if (set?.Find(part.Group) is { } shard)
+                    release.BecomeShard(shard.Shard);
                 if (release.Engine.Inspect(part.OpenState()).Mismatch is { } why)
                     throw new RaftCatalogException($"This release would misread {name}. {why}");
                 var report = Try(release.Engine, part, text => progress($"{name}: {text}"));

@@ -96,7 +96,7 @@ internal sealed class TableAccess(
                 $"its migration gives the key {key} to a second row of {Name}. To combine the two, read that row "
                 + "first"));
         if (old is null)
-            Sequence?.Adds(tables, (long)key);
+            Sequence?.Uses(tables, (long)key);
         if (tables.Copying is null)
             release.References.CheckSet(tables, this);
         var converter = ConverterIn(tables);

@@ -11,8 +11,8 @@ namespace Raft.Actors.Machines;
 /// which is why each new id also looks at the end of the table.
 /// </summary>
 /// <remarks>
-/// A shard cannot see the keys of the others. So a set takes its ids from a range in which nothing else counts: neither
-/// a single group, nor another database, nor a set of another size. Rows from those can then be in any shard.
+/// A shard cannot see the keys of the others, so it relies on none. It begins at the microseconds of the present time,
+/// which are above all ids of earlier groups and sets, and from there takes turns with the other shards.
 /// </remarks>
 /// <param name="release">The release that declares it.</param>
 /// <param name="table">Its table.</param>
@@ -23,15 +23,8 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     /// <summary>A table has a row for its highest used id, and one if it began with its sequence.</summary>
     private const long HighestId = 0, FromTheStart = 1;
 
-    /// <summary>With up to 9,000 shards, all ids stay below 2^53, and so are exact in JavaScript.</summary>
-    private const long IdsOfASet = 1_000_000_000_000;
-
-    private (int Index, int Count) Shard => place() is { } shard ? (shard.Index, shard.Count) : (0, 1);
-
-    /// <summary>Its ids lie above the first number, up to the second.</summary>
-    private (long After, long Last) Range => Shard.Count is > 1 and var count
-        ? (count * IdsOfASet, (count + 1) * IdsOfASet)
-        : (0, long.MaxValue);
+    /// <summary>The group's place if it has to share its ids with others; otherwise null.</summary>
+    private ShardPlace? Shard => place() is { Count: > 1 } shard ? shard : null;
 
     /// <summary>Marks the tables that a declaration creates with their sequence.</summary>
     public static void NoteNewTables(TableTransaction tables, TableCatalog next, TableSchema declared)
@@ -56,30 +49,17 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     public long Next()
     {
         var tables = table.ToChange();
-        var (index, count) = Shard;
-        var used = Math.Max(Math.Max(first - 1, Range.After), LastUsed(tables));
-        used = Math.Max(KeyAbove(tables, used) ?? used, HighestReferred(tables));
-        if (used > Range.Last - count)
-            throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
-        var next = used + 1 + ((index + count - (used % count)) % count);
-        Store(tables, next);
-        return next;
-    }
-
-    /// <summary>A handler adds a row.</summary>
-    public void Adds(TableTransaction tables, long key)
-    {
-        if (IsInRange(key) && (key - 1) % Shard.Count != Shard.Index)
-            throw tables.Fail(new(
-                $"another shard's sequence can hand out {key}, so it cannot be a key of {table.Name} here. Take a new "
-                + "id, or, to copy the rows of another set, give this set another number of shards"));
-        Uses(tables, key);
+        var used = LastUsed(tables);
+        if (Shard is { } shard)
+            return NextInShard(tables, shard, used > 0 ? used : Microseconds(tables));
+        used = Math.Max(first - 1, used);
+        return Take(tables, Math.Max(KeyAbove(tables, used) ?? used, HighestReferred(tables)), step: 1);
     }
 
     /// <summary>A key must never become a new id, even when its row is gone.</summary>
     public void Uses(TableTransaction tables, long key)
     {
-        var used = Math.Max(IsInRange(key) ? key : 0, LastUsed(tables));
+        var used = Math.Max(Shard is null ? key : 0, LastUsed(tables));
         if (used > Stored(tables, table.Name))
             Store(tables, used);
     }
@@ -92,7 +72,26 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     private static long Stored(TableTransaction tables, string name) =>
         new CompactReader(tables.Rows.Find(KeyOf(name))?.Value ?? default).Number();
 
-    private bool IsInRange(long key) => key > Range.After && key <= Range.Last;
+    /// <summary>Until the year 2255 this is below 2^53, so the ids are exact in JavaScript.</summary>
+    private static long Microseconds(TableTransaction tables) =>
+        (tables.UtcMs?.Value ?? throw tables.Fail(TableFailure.NotNow(HandlerScope.NoTime))) * 1000;
+
+    private long NextInShard(TableTransaction tables, ShardPlace shard, long used)
+    {
+        var (next, count) = (Math.Max(first - 1, used), shard.Count);
+        do
+            next = Take(tables, next, step: 1 + ((shard.Index + count - (next % count)) % count));
+        while (table.Contains(next));
+        return next;
+    }
+
+    private long Take(TableTransaction tables, long used, long step)
+    {
+        if (used > long.MaxValue - step)
+            throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
+        Store(tables, used + step);
+        return used + step;
+    }
 
     /// <summary>A table that a migration fills continues the sequences of its sources, whatever their names.</summary>
     private IEnumerable<string> Names() => release.Migrations.All
@@ -117,29 +116,23 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
             var prefix = KeyBytes.PrefixOf(IsFromTheStart(tables)
                 ? reference.Id
                 : tables.Complete(tables.Binding[reference.Table], reference, "a new id").Id);
-            if (LastAbove(tables, TableHead.Entries, prefix, highest) is { } last)
-                highest = long.Parse(
-                    KeyJson.Of(last.Name.Span[prefix.Length..], bound.Key.Stored), CultureInfo.InvariantCulture);
+            if (tables.Rows.Between(TableHead.Entries, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
+                    .FirstOrDefault() is { } last)
+                highest = Math.Max(highest, long.Parse(
+                    KeyJson.Of(last.Name.Span[prefix.Length..], bound.Key.Stored), CultureInfo.InvariantCulture));
         }
 
         return highest;
     }
 
-    /// <summary>The highest key of the table above an id, or null.</summary>
-    private long? KeyAbove(TableTransaction tables, long id) =>
-        tables.Charge(LastAbove(tables, TableHead.Data, table.BoundIn(tables).Stored.Prefix, id)) is { } row
-            ? (long)table.KeyIn(tables, row)
-            : null;
-
-    /// <summary>The last row or index entry whose name begins with a number above an id, within the range.</summary>
-    private Row? LastAbove(TableTransaction tables, RowTable stored, byte[] prefix, long id)
+    /// <summary>The highest key of the table if it is above an id, or null.</summary>
+    private long? KeyAbove(TableTransaction tables, long id)
     {
-        return tables.Rows.Between(
-            stored, After(Math.Max(id, Range.After)), After(Range.Last), isDescending: true, tables.Rows.Changes)
-            .FirstOrDefault();
-
-        byte[] After(long key) =>
-            KeyBytes.After(new CompactWriter().Raw(prefix).Byte(KeyBytes.NotNull).Integer(key).Written.ToArray());
+        var bound = table.BoundIn(tables);
+        var low = new CompactWriter().Raw(bound.Stored.Prefix).Byte(KeyBytes.NotNull).Integer(id).Written.Span;
+        var last = tables.Rows.Between(
+            TableHead.Data, [.. low, 0], KeyBytes.After(bound.Stored.Prefix), isDescending: true, tables.Rows.Changes);
+        return tables.Charge(last.FirstOrDefault()) is { } row ? (long)table.KeyIn(tables, row) : null;
     }
 
     private void Store(TableTransaction tables, long used)

@@ -183,6 +183,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
                     MaxResultBytes = leader!.MaxCommandBytes,
                     RowsOfAChore = RowsOfAChore,
                     Clock = clock,
+                    UtcMs = Schema.Sequences.IsEmpty ? null : new(leader.UtcMs),
                     IsOnHold = IsOnHold,
                     HasSafeDefaults = HasSafeDefaults,
                     OnWrongEntry = _onWrongEntry,

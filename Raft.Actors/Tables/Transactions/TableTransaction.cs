@@ -43,6 +43,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The time for the step of a job, or null if it has no limit.</summary>
     public StepClock? Clock { get; init; }
 
+    /// <summary>The leader's time of day, which is null unless a majority confirms it. Only an entry has one.</summary>
+    public Lazy<long?>? UtcMs { get; init; }
+
     /// <summary>The name under which the log has the changes of the present handler or job.</summary>
     public string CommandName { get; set; } = "";
 

@@ -60,6 +60,8 @@ internal sealed class TablesVerb : ClientVerb
             throw new UsageException("give only one of --drop-index, --rebuild-index, --accept-fill and --cancel-job");
         if (accept is not null)
             return await AcceptFill(line, accept, cancel);
+        if (job < 1)
+            throw new UsageException("--cancel-job needs the number of a job, as raft tables shows it");
         if (job is not null)
             return await CancelJob(line, job.Value, cancel);
         if (Set is not null && (drop ?? rebuild) is null && !WantsJson(line))

@@ -3,8 +3,9 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Pure.Tables;
 
 /// <summary>
-/// A group grows to a set of shards, and that to a set of another size. Meanwhile releases add, edit and remove the
-/// sequence or rename its table, and rows are imported and deleted. No id is ever handed out that any row has had.
+/// A group grows to a set of shards, and that is copied to further sets of any size. Meanwhile releases add, edit and
+/// remove the sequence or rename its table, and rows are imported, moved and deleted. No id is ever handed out that any
+/// row has had, and those of a set are above those of its predecessors.
 /// </summary>
 public sealed class SequenceSimulationSpecs
 {
@@ -20,31 +21,34 @@ public sealed class SequenceSimulationSpecs
         private readonly Random _random = new(seed);
         private readonly HashSet<long> _used = [];
         private Shard[] _shards = [];
+        private long _utcMs = 1000, _highest, _earlier;
 
         private Shard Any => _shards[_random.Next(_shards.Length)];
 
         public void Grow()
         {
-            foreach (var count in (int[])[1, .. _random.GetItems([2, 3], 1), .. _random.GetItems([4, 5], 1)])
+            foreach (var count in (int[])[1, .. _random.GetItems([2, 3, 4], 3)])
             {
                 var rows = _shards.SelectMany(shard => shard.Ids).ToList();
-                _shards = [.. Enumerable.Range(0, count).Select(index => new Shard(index, count))];
+                (_shards, _earlier) = ([.. Enumerable.Range(0, count).Select(at => new Shard(at, count))], _highest);
                 Deploy(hasSequence: _random.Next(2) == 0);
                 rows.ForEach(id => Any.Add(id));
                 Deploy(hasSequence: true);
-                for (var left = 30; left > 0; left--)
+                for (var left = 25; left > 0; left--)
                     Step();
+                _utcMs += 1000;
             }
         }
 
         private void Step()
         {
             var shard = Any;
-            switch (_random.Next(12))
+            switch (_random.Next(13))
             {
                 case < 5:
-                    var id = shard.Take();
-                    Assert.True(_used.Add(id), $"seed {seed}: a set of {_shards.Length} hands out {id} again");
+                    var id = shard.Take(_utcMs += _random.Next(2));
+                    Assert.True(_used.Add(id) && id > _earlier, $"seed {seed}: {_shards.Length} shards hand out {id}");
+                    _highest = Math.Max(_highest, id);
                     break;
                 case < 7: Import(shard); break;
                 case < 9 when shard.Ids is [_, ..] ids: shard.Remove(ids[_random.Next(ids.Length)]); break;
@@ -54,6 +58,10 @@ public sealed class SequenceSimulationSpecs
                     Deploy(hasSequence: true);
                     break;
                 case 10: Array.ForEach(_shards, one => one.Rename()); break;
+                case 11 when shard.Ids is [.., var last]:
+                    shard.Remove(last);
+                    Any.Add(last);
+                    break;
                 default: Deploy(hasSequence: true); break;
             }
         }
@@ -98,9 +106,9 @@ public sealed class SequenceSimulationSpecs
 
         public void Remove(long id) => Do(() => _items.Remove(id));
 
-        public long Take()
+        public long Take(long utcMs)
         {
-            var id = 0L;
+            (UtcMs, var id) = (utcMs, 0L);
             Do(() => _items.Set(id = _ids.Next(), 0));
             return id;
         }

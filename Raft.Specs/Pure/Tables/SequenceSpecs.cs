@@ -107,18 +107,19 @@ public sealed class SequenceSpecs : CorrectionBench
     }
 
     [Fact]
-    public void A_shard_counts_in_the_range_of_its_set_and_takes_any_key_but_those_of_the_other_shards()
+    public void A_shard_begins_at_the_time_of_its_first_id_and_takes_turns_whatever_keys_it_has()
     {
-        const long set = 4_000_000_000_000;
         Start();
         Machine.BecomeShard(new("set", Index: 1, Count: 4));
+        Do(() => Array.ForEach([99, 7_000_006, long.MaxValue], key => _items.Set(key, 0)));
+        UtcMs = null;
+        Assert.Contains("no time of day", Waits(() => Take(1)));
 
-        Do(() => Array.ForEach([99, set, set + 1_000_000_000_001], key => _items.Set(key, 0)));
-        Assert.Contains("another shard's sequence", Fails(() => Do(() => _items.Set(set + 1, 0))));
+        UtcMs = 7000;
+        Assert.Equal([7_000_002, 7_000_010], Take(2));
 
-        Assert.Equal([set + 2, set + 6, set + 10], Take(3));
-        Do(() => _items.Set(set + 22, 0));
-        Assert.Equal([set + 26], Take(1));
+        UtcMs = null;
+        Assert.Equal([7_000_014], Take(1));
     }
 
     [Fact]

@@ -140,6 +140,8 @@ public abstract class TableBench : ILeaderInputs
 
     private protected long ClockMs { get; set; }
 
+    private protected long? UtcMs { get; set; } = 1000;
+
     private protected long Index { get; private set; }
 
     /// <summary>The entries that were applied.</summary>
@@ -147,7 +149,7 @@ public abstract class TableBench : ILeaderInputs
 
     bool ILeaderInputs.MayUse(int level) => true;
 
-    long? ILeaderInputs.UtcMs() => 1000;
+    long? ILeaderInputs.UtcMs() => UtcMs;
 
     byte[] ILeaderInputs.NewSeed() => new byte[ILeaderInputs.SeedBytes];
 

@@ -62,6 +62,7 @@ internal sealed class OfflineTrial(TableEngine engine, int maxResultBytes, Actio
         {
             MaxResultBytes = maxResultBytes,
             RowsOfAChore = RowsOfAStep,
+            UtcMs = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
             HasSafeDefaults = true,
             IsOnHold = true,                    // as a restore leaves the backup's jobs
         };
