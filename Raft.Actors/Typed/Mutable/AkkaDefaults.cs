@@ -51,6 +51,8 @@ internal static class AkkaDefaults
         }
     }
 
+    public static bool IsForeign(Type type) => type.Namespace?.Split('.')[0] is "System" or "Akka";
+
     /// <summary>Reads an empty object when it is needed. The result is null if its constructor refuses.</summary>
     private static Lazy<object?> Empty(AkkaFormat format, Type type) => new(() =>
     {
@@ -69,8 +71,6 @@ internal static class AkkaDefaults
 
     private static IEnumerable<JsonProperty> PropertiesOf(JsonObjectContract? record) =>
         record?.Properties.Where(member => member is { Ignored: false, Readable: true }) ?? [];
-
-    private static bool IsForeign(Type type) => type.Namespace?.Split('.')[0] is "System" or "Akka";
 
     private static IEnumerable<Type> Forms(Type declared) =>
         ValueComparer.IsOfDotNet(declared) || declared.IsGenericType ? [declared]

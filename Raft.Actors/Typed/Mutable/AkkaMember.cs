@@ -8,6 +8,10 @@ namespace Raft.Actors.Machines;
 /// <summary>A member of a class that Akka's JSON writes.</summary>
 internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, JsonProperty property)
 {
+    /// <summary>What a getter has around the field that it returns, also in a debug build.</summary>
+    private static readonly OpCode[] Plumbing =
+        [OpCodes.Nop, OpCodes.Ldarg_0, OpCodes.Stloc_0, OpCodes.Br_S, OpCodes.Ldloc_0, OpCodes.Ret];
+
     private readonly JsonProperty? _parameter = owner.CreatorParameters.GetClosestMatchProperty(property.PropertyName!);
 
     /// <summary>Its name in the JSON.</summary>
@@ -16,8 +20,11 @@ internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, Js
     /// <summary>Its name with that of its class, for a message.</summary>
     public string Title => $"{TypeNames.Show(owner.UnderlyingType)}.{Name}";
 
-    /// <summary>The names of its class and of itself, which Akka's JSON stores, and whether it is ever read.</summary>
-    public string Path => field ??= $"{owner.UnderlyingType}.{Name}{(IsNeverRead ? "()" : "")}";
+    /// <summary>The names of its class and of itself. Akka's JSON stores both.</summary>
+    public string Path { get; } = $"{owner.UnderlyingType}.{property.PropertyName}";
+
+    /// <summary>The path of the values that it gets from code. Without a setter, all objects have one.</summary>
+    public string FilledPath => field ??= $"{Path}{(IsNeverRead ? '!' : '?')}";
 
     public bool IsParameter => _parameter is not null;
 
@@ -45,9 +52,8 @@ internal sealed class AkkaMember(AkkaFormat format, JsonObjectContract owner, Js
         var (type, name) = (property.DeclaringType!, property.UnderlyingName!);
         if (type.GetProperty(name, own)?.GetMethod is not { } getter)
             return type.GetField(name, own);
-        return Instructions.In(getter)
-            .Where(one => one.Code.OperandType is OperandType.InlineField or OperandType.InlineMethod).ToList()
-            is [var only] && only.Code == OpCodes.Ldfld
+        return Instructions.In(getter).Where(one => !Plumbing.Contains(one.Code)).ToList() is [var only]
+            && only.Code == OpCodes.Ldfld
             ? getter.Module.ResolveField(only.Operand, type.GetGenericArguments(), null)
             : null;
     }

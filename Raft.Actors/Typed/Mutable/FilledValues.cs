@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using Akka.Util;
 using Newtonsoft.Json;
 using Raft.Actors.Protocol;
 
@@ -16,6 +17,7 @@ internal sealed class FilledValues(StoredObjects stored, Func<Type, AkkaMember[]
     private const int MostDepth = 5, MostItems = 100, LongestText = 100;
 
     private readonly MissingValues _found = new(FieldHash.Empty.And(stored.Json.Span).Value);
+    private readonly HashSet<AkkaMember> _stored = [];
     private AkkaMember _member = null!;
 
     private Dictionary<object, int> Positions => field ??= stored.All.DistinctBy(one => one.Value, Same)
@@ -29,16 +31,20 @@ internal sealed class FilledValues(StoredObjects stored, Func<Type, AkkaMember[]
         {
             foreach (var member in membersOf(owner.GetType()))
             {
-                if (member.Field is { } field && (member.IsNeverRead || lacks.Contains(member.Name)))
-                    Visit((_member = member).Path, field.GetValue(owner), FieldHash.Empty.And(position), depth: 0);
+                (_member, var isStored) = (member, !lacks.Contains(member.Name));
+                if (isStored && _stored.Add(member))
+                    Note(member.Path, member.IsNeverRead ? MemberValues.Skipped : MemberValues.Read, default);
+                if (member.Field is { } field && (member.IsNeverRead || !isStored))
+                    Visit(member.FilledPath, field.GetValue(owner), FieldHash.Empty.And(position), depth: 0);
             }
         }
 
         return _found;
     }
 
-    private static bool IsCollection(Type type) =>
-        type.IsArray || type.Namespace?.StartsWith("System.Collections", StringComparison.Ordinal) == true;
+    /// <summary>Whether it has its items already, unlike an iterator.</summary>
+    private static bool IsCollection(IEnumerable items) => items is ICollection || items.GetType().GetInterfaces()
+        .Any(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IReadOnlyCollection<>));
 
     /// <summary>A number keeps its text if its type gets wider. Akka stores an enum as a number too.</summary>
     private static string? TextOf(object? value) => value switch
@@ -64,16 +70,19 @@ internal sealed class FilledValues(StoredObjects stored, Func<Type, AkkaMember[]
         if (Positions.TryGetValue(value!, out var position))
             return Note(path, FormattableString.Invariant($"the stored object that ends at {position}"), place);
         var type = value!.GetType();
-        if (value is IEnumerable items && IsCollection(type))
+        if (value is IEnumerable items && IsCollection(items))
             return VisitItems(path, items, place, depth);
-        var own = Note(path, $"{{{type.Name.Split('`')[0]}}}", place);
+
+        // The class of an actor's reference depends on whether that actor lives, and those of .NET on its version.
+        var isOwn = !AkkaDefaults.IsForeign(type) && value is not (ISurrogated or IEnumerable);
+        var own = Note(path, isOwn ? $"{{{type.Name.Split('`')[0]}}}" : "{…}", place);
         if (depth < MostDepth && type is { IsValueType: true, IsGenericType: true } && ValueComparer.IsOfDotNet(type))
         {
             // A value in a dictionary or a tuple has the place that the ones before it give it.
             foreach (var field in StorableTypes.FieldsOf(type))
                 place = Visit($"{path}.{field.Name}", field.GetValue(value), place, depth + 1);
         }
-        else if (depth < MostDepth)
+        else if (depth < MostDepth && isOwn)
         {
             foreach (var member in membersOf(type).Where(member => member.Field is not null))
                 Visit($"{path}.{member.Name}", member.Field!.GetValue(value), place, depth + 1);
@@ -82,11 +91,12 @@ internal sealed class FilledValues(StoredObjects stored, Func<Type, AkkaMember[]
         return own;
     }
 
+    /// <summary>The order does not count, because even a list may have it from a hash table.</summary>
     private FieldHash VisitItems(string path, IEnumerable items, FieldHash place, int depth)
     {
         var first = items.Cast<object?>().Take(MostItems + 1).ToList();
-        foreach (var (at, item) in first.Count > MostItems || depth == MostDepth ? [] : first.Index())
-            Visit($"{path}[]", item, place.And(items is IList ? at : 0), depth + 1);
+        foreach (var item in first.Count > MostItems || depth == MostDepth ? [] : first)
+            Visit($"{path}[]", item, place, depth + 1);
         return Note(path, FormattableString.Invariant($"[{first.Count} items]"), place);
     }
 

@@ -98,8 +98,12 @@ internal sealed class MissingMembers(AkkaFormat format)
             var (path, before, bits) = (from.Text(), from.Text(), from.Number());
             foreach (var (bit, _, now) in own[path])
             {
-                if ((bits & bit) != 0 && now.Text != before)
-                    return EditOf(now.Member.Title + path[now.Member.Path.Length..], before, now.Constant) + IfUnsteady;
+                if ((bits & bit) == 0 || now.Text == before || before == MemberValues.Skipped)
+                    continue;
+                return before == MemberValues.Read
+                    ? $"stored data has values in {now.Member.Title}, which would be lost because it has no setter"
+                    : EditOf(now.Member.Title + path[now.Member.FilledPath.Length..], before, now.Constant)
+                        + IfUnsteady;
             }
         }
 

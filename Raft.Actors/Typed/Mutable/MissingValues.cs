@@ -11,6 +11,9 @@ internal readonly record struct MemberValues(AkkaMember Member, string? Constant
     /// <summary>Begins the <see cref="Text"/> of values that differ from each other, and no constant.</summary>
     public const char Various = '#';
 
+    /// <summary>These stand for a value that the data has: it is read, or skipped for lack of a setter.</summary>
+    public const string Read = "read", Skipped = "skipped";
+
     /// <summary>What a later reading of the same data must repeat.</summary>
     public string Text => Constant ?? $"{Various}{Hash:x}";
 }

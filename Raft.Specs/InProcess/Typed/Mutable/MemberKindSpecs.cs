@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -46,6 +47,7 @@ public sealed class MemberKindSpecs : TestKit
         { typeof(SetByAnother<>), "Vat was 19, and is now 21" },
         { typeof(WithoutSetter<>), "Vat was 19, and is now 21" },
         { typeof(WithField<>), "Vat was 19, and is now 21" },
+        { typeof(OwnList<>), "Rates[] was 19, and is now 21" },
         { typeof(Mapped<>), "Rates[].value, which now gets other values" },
     };
 
@@ -87,6 +89,19 @@ public sealed class MemberKindSpecs : TestKit
         Assert.Null(EditsOf<Rev1>(typeof(Shipped<>), stored, stored));
         Assert.Contains("Billing was the stored object", EditsOf<Rev3>(typeof(Shipped<>), stored, stored));
     }
+
+    [Fact]
+    public void A_setter_can_be_added_but_not_removed_while_data_has_a_value_for_it()
+    {
+        var (settable, getOnly) = (typeof(Setter.Rev1), typeof(Setter.Rev2));
+
+        Assert.Contains("Lines, which would be lost", EditsOf(settable, getOnly, [Tea], [Tea]));
+        Assert.Null(EditsOf(typeof(Added.Rev1), typeof(Added.Rev2), [Tea], [Tea]));
+    }
+
+    [Fact]
+    public void A_computed_getter_an_actor_and_the_order_of_a_list_can_differ() =>
+        Assert.Null(EditsOf(typeof(Unchecked.Rev1), typeof(Unchecked.Rev2), [Meal], [Meal]));
 
     [Fact]
     public void The_check_runs_no_getter()
@@ -298,6 +313,14 @@ public sealed class MemberKindSpecs : TestKit
         public int Vat { get => _vat; set => _vat = Math.Abs(value); }
     }
 
+    private sealed class Rates : List<int>;
+
+    private sealed class OwnList<T>
+        where T : IRelease
+    {
+        public Rates Rates { get; set; } = [T.Vat];
+    }
+
     private sealed class Mapped<T>
         where T : IRelease
     {
@@ -370,6 +393,68 @@ public sealed class MemberKindSpecs : TestKit
     private sealed class Throwing
     {
         public string Name { get => field ?? throw new InvalidOperationException("it has no name"); set; }
+    }
+
+    private static class Setter
+    {
+        public sealed class Rev1
+        {
+            public List<string> Lines { get; set; } = [];
+        }
+
+        public sealed class Rev2
+        {
+            public List<string> Lines { get; } = [];
+        }
+    }
+
+    private static class Added
+    {
+        public sealed class Rev1
+        {
+            public List<string> Lines { get; } = ["tea"];
+        }
+
+        public sealed class Rev2
+        {
+            public List<string> Lines { get; set; } = [];
+        }
+    }
+
+    private static class Unchecked
+    {
+        public sealed class Rev1(List<string> lines)
+        {
+            private readonly int _count = 5;
+
+            public List<string> Lines { get; } = lines;
+
+            public string[] Copy { get; } = [.. lines];
+
+            public IActorRef Owner { get; } = ActorRefs.Nobody;
+
+            public bool IsBusy => _count > 0;
+        }
+
+        public sealed class Rev2(List<string> lines)
+        {
+            private readonly int _reserved = 2;
+
+            public List<string> Lines { get; } = lines;
+
+            public string[] Copy { get; } = [.. Enumerable.Reverse(lines)];
+
+            public IActorRef Owner { get; } = new Elsewhere();
+
+            public bool IsBusy => _reserved > 0;
+        }
+
+        private sealed class Elsewhere : MinimalActorRef
+        {
+            public override ActorPath Path => ActorRefs.Nobody.Path;
+
+            public override IActorRefProvider Provider => throw new NotSupportedException();
+        }
     }
 
     private static class Varying
