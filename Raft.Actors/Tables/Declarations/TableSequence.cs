@@ -23,6 +23,12 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     /// <summary>A table has a row for its highest used id, and one if it began with its sequence.</summary>
     private const long HighestId = 0, FromTheStart = 1;
 
+    /// <summary>
+    /// A shard counts on from a key that is at most this far ahead, such as one from before a restore. Keys further
+    /// away are from elsewhere, and their neighbours may be in other shards.
+    /// </summary>
+    private const long ReachOfAShard = 1_000_000_000;
+
     /// <summary>The group's place if it has to share its ids with others; otherwise null.</summary>
     private ShardPlace? Shard => place() is { Count: > 1 } shard ? shard : null;
 
@@ -49,17 +55,24 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     public long Next()
     {
         var tables = table.ToChange();
-        var used = LastUsed(tables);
-        if (Shard is { } shard)
-            return NextInShard(tables, shard, used > 0 ? used : Microseconds(tables));
-        used = Math.Max(first - 1, used);
-        return Take(tables, Math.Max(KeyAbove(tables, used) ?? used, HighestReferred(tables)), step: 1);
+        var (used, (index, count)) = (LastUsed(tables), Shard is { } shard ? (shard.Index, shard.Count) : (0, 1));
+        used = used >= first ? used : Sum(first - 1, count == 1 ? 0 : Microseconds(tables));
+        used = Math.Max(used, count == 1 ? HighestReferred(tables) : 0);
+        while (KeyAbove(tables, used) is { } higher)
+            used = higher;
+        if (used > long.MaxValue - count)
+            throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
+        var next = used + 1 + ((index + count - (used % count)) % count);
+        Store(tables, next);
+        return next;
     }
 
     /// <summary>A key must never become a new id, even when its row is gone.</summary>
     public void Uses(TableTransaction tables, long key)
     {
-        var used = Math.Max(Shard is null ? key : 0, LastUsed(tables));
+        var used = LastUsed(tables);
+        if (key > used && (Shard is null || (used >= first && key <= ReachOf(used))))
+            used = key;
         if (used > Stored(tables, table.Name))
             Store(tables, used);
     }
@@ -76,22 +89,9 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
     private static long Microseconds(TableTransaction tables) =>
         (tables.UtcMs?.Value ?? throw tables.Fail(TableFailure.NotNow(HandlerScope.NoTime))) * 1000;
 
-    private long NextInShard(TableTransaction tables, ShardPlace shard, long used)
-    {
-        var (next, count) = (Math.Max(first - 1, used), shard.Count);
-        do
-            next = Take(tables, next, step: 1 + ((shard.Index + count - (next % count)) % count));
-        while (table.Contains(next));
-        return next;
-    }
+    private static long Sum(long one, long other) => Math.Min(one, long.MaxValue - other) + other;
 
-    private long Take(TableTransaction tables, long used, long step)
-    {
-        if (used > long.MaxValue - step)
-            throw tables.Fail(new($"the sequence of {table.Name} has no id above {used}"));
-        Store(tables, used + step);
-        return used + step;
-    }
+    private long ReachOf(long id) => Shard is null ? long.MaxValue : Sum(id, ReachOfAShard);
 
     /// <summary>A table that a migration fills continues the sequences of its sources, whatever their names.</summary>
     private IEnumerable<string> Names() => release.Migrations.All
@@ -125,14 +125,16 @@ internal sealed class TableSequence(TableRelease release, TableAccess table, lon
         return highest;
     }
 
-    /// <summary>The highest key of the table if it is above an id, or null.</summary>
+    /// <summary>The highest key of the table that is above an id and within reach, or null.</summary>
     private long? KeyAbove(TableTransaction tables, long id)
     {
-        var bound = table.BoundIn(tables);
-        var low = new CompactWriter().Raw(bound.Stored.Prefix).Byte(KeyBytes.NotNull).Integer(id).Written.Span;
         var last = tables.Rows.Between(
-            TableHead.Data, [.. low, 0], KeyBytes.After(bound.Stored.Prefix), isDescending: true, tables.Rows.Changes);
+            TableHead.Data, After(id), After(ReachOf(id)), isDescending: true, tables.Rows.Changes);
         return tables.Charge(last.FirstOrDefault()) is { } row ? (long)table.KeyIn(tables, row) : null;
+
+        byte[] After(long key) =>
+            new CompactWriter().Raw(table.BoundIn(tables).Stored.Prefix).Byte(KeyBytes.NotNull).Integer(key).Byte(0)
+                .Written.ToArray();
     }
 
     private void Store(TableTransaction tables, long used)

@@ -183,6 +183,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         new(rows, Before with { Binding = Binding, Jobs = Jobs })
         {
             MaxResultBytes = maxResultBytes,
+            UtcMs = UtcMs,
             HasSafeDefaults = HasSafeDefaults,
         };
 

@@ -111,15 +111,37 @@ public sealed class SequenceSpecs : CorrectionBench
     {
         Start();
         Machine.BecomeShard(new("set", Index: 1, Count: 4));
-        Do(() => Array.ForEach([99, 7_000_006, long.MaxValue], key => _items.Set(key, 0)));
+        Do(() => Array.ForEach([99, 7_000_003, long.MaxValue], key => _items.Set(key, 0)));
         UtcMs = null;
         Assert.Contains("no time of day", Waits(() => Take(1)));
 
         UtcMs = 7000;
-        Assert.Equal([7_000_002, 7_000_010], Take(2));
+        Assert.Equal([7_000_006, 7_000_010], Take(2));
 
         UtcMs = null;
         Assert.Equal([7_000_014], Take(1));
+    }
+
+    [Fact]
+    public void A_shard_counts_on_from_the_rows_that_it_gets_back_after_a_restore_even_if_they_are_gone()
+    {
+        Start();
+        Machine.BecomeShard(new("set", Index: 0, Count: 2));
+        Assert.Equal([1_000_001], Take(1));
+
+        Do(() => _items.Set(1_050_001, 0));
+        Do(() => _items.Remove(1_050_001));
+
+        Assert.Equal([1_050_003], Take(1));
+    }
+
+    [Fact]
+    public void A_shard_adds_the_time_to_its_first_id_because_its_group_has_begun_there()
+    {
+        Start(first: 5_000_000);
+        Machine.BecomeShard(new("set", Index: 0, Count: 2));
+
+        Assert.Equal([6_000_001], Take(1));
     }
 
     [Fact]
