@@ -12,18 +12,21 @@ internal static class IndexedText
     /// <summary>Only the beginning of a longer word counts, so that its entry fits.</summary>
     private const int MaxWordLength = 256;
 
+    /// <summary>The usual forms of the halfwidth katakana, and of their two marks.</summary>
+    private const string Katakana = "ヲァィゥェォャュョッーアイウエオカキクケコサシスセソタチツテトナニヌネノハヒフヘホマミムメモヤユヨラリルレロワン\u3099\u309A";
+
     private static readonly FrozenDictionary<int, int[]> Foldings = AllFoldings();
 
     /// <summary>Where the scripts without spaces begin and end: Thai, Lao, Myanmar, Khmer, kana and Han.</summary>
     private static ReadOnlySpan<int> UnspacedBorders =>
     [
         0xE00, 0xF00, 0x1000, 0x10A0, 0x1780, 0x1800, 0x3005, 0x3008, 0x3040, 0x3100, 0x31F0, 0x3200, 0x3400, 0xA000,
-        0xF900, 0xFB00, 0xFF66, 0xFFA0, 0x20000, 0x40000,
+        0xF900, 0xFB00, 0x20000, 0x40000,
     ];
 
-    /// <summary>The same for the soft hyphen, the joiners and the variation selectors.</summary>
+    /// <summary>The same for the soft hyphen, the Arabic tatweel, the joiners and the variation selectors.</summary>
     private static ReadOnlySpan<int> InvisibleBorders =>
-        [0xAD, 0xAE, 0x200C, 0x200E, 0x2060, 0x2061, 0xFE00, 0xFE10, 0xE0100, 0xE01F0];
+        [0xAD, 0xAE, 0x640, 0x641, 0x200C, 0x200E, 0x2060, 0x2061, 0xFE00, 0xFE10, 0xE0100, 0xE01F0];
 
     /// <summary>
     /// Unicode's full case folding, in which "Straße" equals "STRASSE", of the <see cref="CanonicalText"/>. The result
@@ -86,12 +89,12 @@ internal static class IndexedText
     }
 
     /// <summary>
-    /// Folds a text, and leaves out what nobody types into a search: invisible characters within a word, and the dot
-    /// that "İ" keeps. The mark of a keycap ends its digit.
+    /// Folds a text, and leaves out what nobody types into a search: invisible characters within a word, the width of a
+    /// character, and the dot on an "i", whose case depends on the language. The mark of a keycap ends its digit.
     /// </summary>
     private static string Searchable(string text)
     {
-        text = Fold(text);
+        text = Fold(text.AsSpan().ContainsAnyInRange('\uFF01', '\uFF9F') ? new([.. text.Select(UsualWidth)]) : text);
         var kept = new StringBuilder(text.Length);
         for (var at = 0; at < text.Length;)
         {
@@ -101,8 +104,15 @@ internal static class IndexedText
             at += length;
         }
 
-        return kept.Replace("i\u0307", "i").Replace('\u20E3', ' ').ToString();
+        return kept.Replace("i\u0307", "i").Replace('\u0131', 'i').Replace('\u20E3', ' ').ToString();
     }
+
+    private static char UsualWidth(char one) => one switch
+    {
+        >= '\uFF01' and <= '\uFF5E' => (char)(one - '\uFF01' + '!'),
+        >= '\uFF66' and <= '\uFF9F' => Katakana[one - '\uFF66'],
+        _ => one,
+    };
 
     /// <summary>Half of a surrogate pair stays as it is, and is no part of a word.</summary>
     private static (int Point, int Length) PointAt(string text, int at) =>

@@ -28,6 +28,14 @@ public sealed class IndexedTextSpecs
         Assert.Equal(IndexedText.WordsOf(one), IndexedText.WordsOf(other));
     }
 
+    [Theory]
+    [InlineData("Işık", "ışık")]
+    [InlineData("ＶＰＮ２", "vpn2")]
+    [InlineData("ﾌﾟﾘﾝﾀｰ", "プリンター")]
+    [InlineData("مر\u0640حبا", "مرحبا")]
+    public void A_search_need_not_spell_a_word_as_its_row_does(string stored, string typed) =>
+        Assert.Equal(IndexedText.WordsOf(typed), IndexedText.WordsOf(stored));
+
     [Fact]
     public void An_accent_stays_a_part_of_its_letter() =>
         Assert.Equal(["caf\u00E9", "\u304C"], IndexedText.WordsOf("CAFE\u0301 \u304B\u3099"));
@@ -60,6 +68,6 @@ public sealed class IndexedTextSpecs
             all.Append(IndexedText.Fold(text)).AppendJoin('|', IndexedText.WordsOf(text));
         }
 
-        Assert.Equal("20A2347449968102", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
+        Assert.Equal("6911110F737A8CC5", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
     }
 }
