@@ -10,6 +10,8 @@ namespace Raft.Actors.Machines;
 internal sealed record LoggedRow(ReadOnlyMemory<byte> Name, TableRow? Before, TableRow? After)
 {
     public ReadOnlyMemory<byte> Key => (Before ?? After)!.Value.Key;
+
+    public bool IsSame => (Before, After) is ({ } one, { } other) && one.Json.Span.SequenceEqual(other.Json.Span);
 }
 
 /// <summary>The tables of one revision of a catalog, for a reader without the application's code.</summary>

@@ -25,6 +25,9 @@ internal sealed record UndoStep(
     /// <inheritdoc cref="LoggedCommand.Receipt"/>
     public ReadOnlyMemory<byte> Receipt { get; init; }
 
+    /// <summary>The job of which it is a step, or 0.</summary>
+    public long Job { get; init; }
+
     public override string ToString() =>
         $"{Name}{Correction.AtPosition}{Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
 
@@ -38,6 +41,7 @@ internal sealed record UndoStep(
         {
             Missed = from.List((ref rest) => rest.Blob()),
             Receipt = from.Blob(),
+            Job = from.Number(),
         };
 
         static TableRow? ReadRow(ReadOnlyMemory<byte> row) => row.IsEmpty ? null : TableRow.Read(row);
@@ -46,7 +50,7 @@ internal sealed record UndoStep(
     public ReadOnlyMemory<byte> Write() => new CompactWriter().Number(Position).Number(UtcMs).Text(Name)
         .List(Rows, (to, row) => to.Blob(row.Name.Span).Blob((row.Before?.Write() ?? default).Span)
             .Blob((row.After?.Write() ?? default).Span))
-        .Texts(Work).List(Missed, (to, name) => to.Blob(name.Span)).Blob(Receipt.Span).Written;
+        .Texts(Work).List(Missed, (to, name) => to.Blob(name.Span)).Blob(Receipt.Span).Number(Job).Written;
 }
 
 /// <summary>
@@ -67,6 +71,9 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     // By their ids: the running jobs that chosen commands have started.
     private readonly SortedDictionary<long, JobOrder> _jobs = [];
 
+    // By the same ids: the receipt of a command that has only started the job. Its first change will free that.
+    private readonly Dictionary<long, ReadOnlyMemory<byte>> _receipts = [];
+
     private long _count;
 
     /// <summary>Whether nothing is chosen so far, so that later results do not matter.</summary>
@@ -77,11 +84,24 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <param name="isChosen">Whether to take it back. The steps of a job follow its start instead.</param>
     public void Add(LoggedCommand command, bool isChosen)
     {
-        isChosen = command.StepOf is { } job ? _jobs.ContainsKey(job.Id) : isChosen;
+        var job = command.StepOf?.Id ?? 0;
+        isChosen = job > 0 ? _jobs.ContainsKey(job) : isChosen;
         foreach (var started in isChosen ? command.StartedJobs : [])
+        {
             _jobs[started.Id] = started;
+            if (command.Rows.Count == 0)
+                _receipts[started.Id] = command.Receipt;
+        }
+
+        var receipt = command.Rows.Exists(row => !row.IsSame) && _receipts.Remove(job, out var ofStart)
+            ? ofStart
+            : command.Receipt;
         foreach (var ended in command.EndedJobs)
+        {
             _jobs.Remove(ended.Id);
+            _receipts.Remove(ended.Id);
+        }
+
         NoteBorders(command.Before.Catalog, command.After.Catalog, command.Position);
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
@@ -91,7 +111,8 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 Rows = [.. command.Rows],
                 Work = [.. command.Work],
                 Missed = [.. command.MissedRemovals],
-                Receipt = command.Receipt,
+                Receipt = receipt,
+                Job = job,
             };
             _notes.Add(Row.Key(TableHead.Meta, default, ++_count).With(step.Write()));
             foreach (var key in command.Rows.Select(row => KeyOf(row.Name)).Where(key => _notes.View.Find(key) is null))
@@ -114,15 +135,20 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 + $"with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log backup has "
                 + "its end");
         var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
-        var references = new UndoneReferences(end, _notes);
+        var (references, partlyKept) = (new UndoneReferences(end, _notes), new HashSet<long>());
         for (var number = _count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);
             var obstacle = step.Rows.Select(row => LaterVersion(row, step.Position))
                 .Concat(step.Rows.Select(row => LaterWrite(row, step.Position, end.Tables)))
                 .OfType<string>().FirstOrDefault();
-            var line = obstacle is null ? lines.Of(step) : null;
+
+            // A job that ran again would change the rows of its remaining steps twice.
+            var line = obstacle is not null ? null
+                : lines.Of(partlyKept.Contains(step.Job) ? step with { Receipt = default } : step);
             obstacle ??= UndoLines.Obstacle(line) ?? references.Obstacle(step) ?? uniques.TakeBack(step);
+            if (obstacle is not null && step.Job > 0)
+                partlyKept.Add(step.Job);
             if (obstacle is not null)
                 Keep(step, step.Rows, step.Missed);
             else

@@ -368,6 +368,24 @@ public sealed class UndoSpecs : HistoryBench
         Assert.Equal(rows, Changes(steps).Count());
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public void The_id_of_a_job_is_freed_unless_one_of_its_steps_stays(bool isEdited, int freed)
+    {
+        var items = Deploy<int>((release, table) =>
+            release.Visits((Reprice _) => table.Seek(), (_, key, _) => table.Set(key, 7)));
+        Load(items, 9, key => key <= 3 ? 7 : 0);
+        BackUp(0);
+        BatchUtcMs = Wrong * 1000;
+        Send(new Reprice("once"));
+        FinishChores();
+        if (isEdited)
+            DoAt(Wrong + 1, () => items.Set(9, 1));
+
+        Assert.Equal(freed, Undo().SelectMany(one => one.Lines).Count(line => !line.Receipt.IsEmpty));
+    }
+
     [Fact]
     public void A_job_that_still_runs_is_refused_until_it_is_cancelled()
     {
@@ -419,6 +437,9 @@ public sealed class UndoSpecs : HistoryBench
 
     [RaftType("raise")]
     private sealed record Raise : IRaftJob;
+
+    [RaftType("reprice")]
+    private sealed record Reprice([RaftOnce] string Id) : IRaftJob;
 
     private sealed record User([RaftIndex(Unique = true)] string Mail);
 
