@@ -16,6 +16,9 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     /// <summary>Each step reads the way down to its first row again, and must have time left for that row.</summary>
     private const double MaxShare = 0.7;
 
+    /// <summary>The start's look at all children ends here, so that its command can go on.</summary>
+    private const double ShareOfACheck = 0.5;
+
     /// <summary>A start looks at so many, whatever its command has read before.</summary>
     private const int LeastHolders = 100;
 
@@ -27,15 +30,24 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     public List<Node> Due { get; private set; } = [];
 
     /// <summary>Looks at as many rows as a command has time for. The job looks at any further ones.</summary>
-    /// <exception cref="CommandFailedException">A row that would stay refers to the root.</exception>
-    public void CheckStart() =>
+    /// <exception cref="CommandFailedException">A row that would stay refers to one that would go.</exception>
+    public void CheckStart()
+    {
         _ = HoldersOf(root).TakeWhile((_, at) => at < LeastHolders || tables.UsedShare < MaxShare).Count();
+        if (MayBeHeld(root.Table, []))
+            _ = Walk(() => tables.UsedShare > ShareOfACheck).Count();
+    }
 
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
-    public IEnumerable<Row> Rows()
+    public IEnumerable<Row> Rows() => Walk(() => false);
+
+    private bool MayBeHeld(TableAccess table, HashSet<TableAccess> seen) => seen.Add(table)
+        && release.References.To(table).Any(reference => !reference.Cascades || MayBeHeld(reference.Child, seen));
+
+    private IEnumerable<Row> Walk(Func<bool> ends)
     {
-        var path = new Stack<Level>([Enter(root)]);
-        while (path.TryPeek(out var level))
+        var path = new Stack<Level>(ends() ? [] : [Enter(root)]);
+        while (!ends() && path.TryPeek(out var level))
         {
             if (level.Referrers.MoveNext())
             {

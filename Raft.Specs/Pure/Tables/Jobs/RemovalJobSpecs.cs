@@ -33,12 +33,15 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
-    public void A_reference_without_a_cascade_refuses_the_start_or_stops_the_job_before_the_children_of_its_parent()
+    public void A_reference_without_a_cascade_refuses_the_start_or_stops_the_job_if_it_comes_later()
     {
-        Load(_nodes, 4, key => key == 4 ? new(null, Pin: 2) : new(key == 1 ? null : key - 1));
+        Load(_nodes, 4, key => key == 4 ? new(null, Pin: 3) : new(key == 1 ? null : 1));
 
-        Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 2))));
+        Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 3))));
+        Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 1))));
+        Do(() => _nodes.Remove(4));
         var job = Start(() => Machine.Removes(_nodes, 1));
+        Do(() => _nodes.Set(4, new(null, Pin: 2)));
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
         Do(() => _nodes.Remove(4));
         Assert.Equal((RaftJobState.Done, 3), Finish(job));
