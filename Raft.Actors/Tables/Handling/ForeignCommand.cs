@@ -64,6 +64,13 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         }
     }
 
+    /// <summary>Refuses a command that has started a job, whose rows nobody can check yet.</summary>
+    public void RefuseJob(TableTransaction tables) => throw (Assumed is [var first, ..]
+        ? tables.RefuseOnAllNodes(
+            $"the sender's release does not know {first.Path}, so its job could erase stored values. Send it from a "
+            + "process whose release has that property")
+        : tables.Fail(StoredJson.Unknown(Ignored!)));
+
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;
 
     private static IEnumerable<(JsonElement Value, ShapePlace Record, ShapePlace Variant)> RecordsIn(

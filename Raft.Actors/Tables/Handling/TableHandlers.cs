@@ -110,6 +110,27 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         }
     }
 
+    /// <summary>
+    /// Reads the command of a job. Another release may have started it, so each row is checked like a client's command.
+    /// </summary>
+    /// <exception cref="CommandFailedException">This release would ignore one of its values.</exception>
+    public JobCommand OfJob(TableScope scope, ReadOnlyMemory<byte> stored)
+    {
+        var (tables, message) = (scope.Tables, StoredMessage.Read(stored)!.Value);
+        var (_, read) = Handlers.ReadCommand(stored);
+        var command = read.Value ?? throw TableFailure.NeedsUpgrade(read.Problem);
+        var own = Handlers.OfCommand(message.Name)!.ShapesIn(release.Format);
+        if (Foreign(tables, MessageKind.Command, message, own) is not { } foreign)
+            return new(command, step => step(tables, command));
+        return foreign.Chosen is { } chosen ? throw StoredJson.Unknown(chosen) : new(command, step =>
+        {
+            var (work, before) = (scope.PendingWork, tables.Rows.Changes.Copy());
+            step(tables, command);
+            tables.ThrowIfFailed();
+            foreign.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message, step));
+        });
+    }
+
     public ReadOnlyMemory<byte> Keep(object message, ReadOnlyMemory<byte> written)
     {
         if (Current is not { } tables)
@@ -149,7 +170,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
-        var work = scope.PendingWork;
+        var (work, jobs) = (scope.PendingWork, tables.Jobs.Length);
         tables.CommandName = message.Name;
         tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -160,7 +181,13 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         if (cause == EntryCause.Client)
         {
-            foreign?.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message));
+            if (tables.Jobs.Length > jobs)
+                foreign?.RefuseJob(tables);
+            foreign?.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message, (aside, read) =>
+            {
+                aside.Runs(handler.Code, read);
+                handler.Run(read);
+            }));
             CallerShapes.Check(tables, caller, own);
             // A sender with version 0.8.0 may expect the hidden value in any record of the reply.
             if (message.SenderHash == 0 && tables.HasMetHidden
@@ -173,15 +200,14 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         return written;
     }
 
-    private CommandTrials TrialsOf(TableScope scope, PendingWork work, RowChanges before, StoredMessage command) =>
+    private CommandTrials TrialsOf(
+        TableScope scope, PendingWork work, RowChanges before, StoredMessage command,
+        Action<TableTransaction, object> run) =>
         new(scope.Tables, before, command, (tables, variant) =>
         {
             using var own =
                 new TableScope(Handlers, tables, work, scope.Context) { Stamp = scope.Stamp, Leader = scope.Leader };
-            var handler = Handlers.OfCommand(variant.Name)!;
-            var read = Read(tables.Binding, MessageKind.Command, variant, handler.Type);
-            tables.Runs(handler.Code, read);
-            handler.Run(read);
+            run(tables, Read(tables.Binding, MessageKind.Command, variant, Handlers.OfCommand(variant.Name)!.Type));
         });
 
     // A name without a handler could be anything, and would become a series of the metric.

@@ -80,11 +80,13 @@ internal sealed class JobRecords(TableTransaction tables)
     private CommandFailedException TooMany()
     {
         var reason = $"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables";
-        var heads = tables.Jobs.Where(job => job.Order?.Halt is JobHalt.None or JobHalt.Waits)
+        var heads = tables.Jobs
+            .Where(job => job.Kind == JobKind.Visit || job.Order?.Halt is JobHalt.None or JobHalt.Waits)
             .DistinctBy(job => job.Lane);
         return tables.Stepping is not { } own || heads.Any(job => job.Lane != own.Lane && !job.IsStuck)
             ? TableFailure.NotNow(reason)
-            : CommandFailedException.TooLarge(reason);
+            : CommandFailedException.TooLarge(
+                $"{reason}. Those of one type run in their order, so give the jobs that a job starts another type");
     }
 
     private TableJob? Running(long id) => tables.Jobs.FirstOrDefault(job => job.Order?.Id == id);

@@ -4,7 +4,15 @@ namespace Raft.Actors.Machines;
 /// <param name="Context">The entry's context.</param>
 /// <param name="Leader">What only the leader knows.</param>
 /// <param name="AwaitsHandover">See <see cref="ReleaseHandover.Request"/>.</param>
-internal readonly record struct JobInputs(CommandContext Context, ILeaderInputs Leader, Func<bool> AwaitsHandover);
+/// <param name="CommandOf">Reads the stored command of a job.</param>
+internal readonly record struct JobInputs(
+    CommandContext Context, ILeaderInputs Leader, Func<bool> AwaitsHandover,
+    Func<TableScope, ReadOnlyMemory<byte>, JobCommand> CommandOf);
+
+/// <summary>The command of a job.</summary>
+/// <param name="Value">Its object.</param>
+/// <param name="Run">Runs the function for one row, perhaps again with other values, and checks its changes.</param>
+internal sealed record JobCommand(object Value, Action<Action<TableTransaction, object>> Run);
 
 /// <summary>
 /// One step of a job that a command has started. It treats each row as a small command, so the references, the timers
@@ -36,15 +44,17 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
 
         var declared = release.Jobs.GetValueOrDefault(job.Order.Name)
             ?? throw StoredJson.Unknown($"the job '{job.Order.Name}'");
-        var (_, read) = release.Handlers.ReadCommand(new JobRecords(tables).CommandOf(job.Order));
-        var command = read.Value ?? throw TableFailure.NeedsUpgrade(read.Problem);
-        var range = declared.RangeIn(release, tables, command);
+        var command = inputs.CommandOf(_scope, new JobRecords(tables).CommandOf(job.Order));
+        var range = declared.RangeIn(release, tables, command.Value);
         if (range.Table != table)
             throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has {range.Table.Name}");
         return new VisitedRows(tables, range, job).Plan(row =>
         {
-            tables.Runs(declared.Code, command);
-            declared.Step(command, table.KeyIn(tables, row), table.Give(tables, row));
+            command.Run((within, value) =>
+            {
+                within.Runs(declared.Code, value);
+                declared.Step(value, table.KeyIn(within, row), table.Give(within, row));
+            });
             Settle();
         });
     }

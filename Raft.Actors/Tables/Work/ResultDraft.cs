@@ -73,7 +73,7 @@ internal sealed class ResultDraft(
         var requests = new TableRequests(release, tables, context.ClockMs)
         {
             Leader = leader,
-            Jobs = new(context, this, handlers.AwaitsHandover),
+            Jobs = new(context, this, handlers.AwaitsHandover, handlers.OfJob),
         };
         if (requests.Run(proposal) is { } name)
         {

@@ -266,14 +266,30 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
-    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_lets_those_go_first()
+    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_fails_with_the_remedy()
     {
         DeployRaise((_, _, _) => Machine.Starts(new Raise(Below: 0)));
         Load(_items, TableLimits.RunningJobs + 5, _ => new(0));
         var job = Send(new Raise(Below: 1));
 
         Assert.Equal(RaftJobState.Failed, Finish(job).State);
-        Assert.Equal((RaftJobState.Done, TableLimits.RunningJobs + 5), Finish(job));
+        Assert.EndsWith("another type", Assert.Single(Engine.Symptoms).Detail);
+    }
+
+    [Fact]
+    public void A_later_job_waits_for_a_failed_one_of_its_type_which_would_overwrite_its_rows()
+    {
+        var isBroken = true;
+        DeployRaise((job, key, _) =>
+            _items.Set(key, job.Below == 10 && isBroken ? throw new FormatException() : new(job.Below - 10)));
+        Load(_items, 2, _ => new(5));
+        var (_, second) = (Send(new Raise(Below: 10)), Send(new Raise(Below: 11)));
+
+        Assert.Equal((RaftJobState.Running, 0), Finish(second));
+        isBroken = false;
+
+        Assert.Equal((RaftJobState.Done, 2), Finish(second));
+        Assert.Equal("1 1", Ranks());
     }
 
     private void DeployRaise(Action<Raise, int, Item>? step = null, Action<OpenTables>? more = null) =>
