@@ -27,7 +27,8 @@ internal static class CatalogAdvice
         SkippedSteps(var oldest) =>
             $"This release lacks the steps up to version {oldest}, which this data has not completed. Deploy the "
             + "release that has them, activate it, and wait until they are complete. That may take several releases. "
-            + "Write a Fill that this data has not activated as a Migrate with the same version.",
+            + "Write a Fill that this data has not activated as a Migrate with the same version. "
+            + "For one shard of a set that is further on, restore a later backup instead.",
         OtherSteps(var version, var activated) =>
             $"Version {version} was activated with {(activated is [] ? "other steps" : string.Join(", ", activated))}. "
             + $"Keep exactly its migrations and drops, in this order, and give new steps the version {nextVersion}.",

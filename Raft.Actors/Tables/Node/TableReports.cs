@@ -7,6 +7,8 @@ internal static class TableReports
 {
     private const int MaxSymptoms = 8;
 
+    private const string RollBack = "Or roll back, unless another shard has switched.";
+
     public static RaftVersions VersionsOf(TableState state, TableRelease release)
     {
         var catalog = state.Binding.Declared;
@@ -89,18 +91,23 @@ internal static class TableReports
 
         // A set shows one advice for all shards with the same sentence.
         var phase = TableJob.PhaseOf(last.Version, state.Binding.Catalog, state.Jobs);
+        var job = state.Jobs.FirstOrDefault(one => paused.Exists(migration => migration.Source.Name == one.Subject)
+            && one.Order is not null && phase == MigrationPhase.Declared)?.Order;
         yield return new(
             ProblemCode.TablesPaused, null,
             $"Requests for {NamesOf(paused)} wait for version {last.Version}"
-                + (phase == MigrationPhase.Ready ? ", whose copy is ready."
+                + (job is not null ? FormattableString.Invariant($", which waits for the job {job.Id}.")
+                    : phase == MigrationPhase.Ready ? ", whose copy is ready."
                     : phase == MigrationPhase.Failed ? ", whose copy has failed." : "."))
         {
             Advice = phase switch
             {
+                _ when job is not null => FormattableString.Invariant(
+                    $"End it with raft tables --cancel-job {job.Id}, and run raft activate {last.Version}. {RollBack}"),
                 MigrationPhase.Activated => "They continue when its migration has ended: see raft tables.",
-                MigrationPhase.Ready => $"Run raft activate {last.Version}, or roll back.",
-                MigrationPhase.Failed => "Roll back, or deploy a corrected release.",
-                _ => $"Finish the rollout, and run raft activate {last.Version}. Or roll back.",
+                MigrationPhase.Ready => $"Run raft activate {last.Version}. {RollBack}",
+                MigrationPhase.Failed => $"Deploy a corrected release. {RollBack}",
+                _ => $"Finish the rollout, and run raft activate {last.Version}. {RollBack}",
             },
         };
     }

@@ -129,8 +129,9 @@ internal sealed class OnlineRestore
     /// <summary>The last step of any restore.</summary>
     /// <param name="group">The group, shard or set; null for the store.</param>
     public static string HoldOf(string? group) =>
-        "the restored data is on hold, and runs no timer, effect, leader service or scheduled backup. Unless this is a "
-        + $"drill, release it when it serves: raft hold --release{(group is null ? "" : $" --group {group}")}";
+        "the restored data is on hold, and runs no timer, effect, job, leader service or scheduled backup. Unless "
+        + "this is a drill, release it when it serves: "
+        + $"raft hold --release{(group is null ? "" : $" --group {group}")}";
 
     private static int Fail(ParseResult line, HttpAnswer answer)
     {

@@ -38,7 +38,10 @@ internal static class PlacedParcels
     public sealed record Weigh(string Depot) : IRaftQuery<int>;
 
     [RaftType("inspect")]
-    public sealed record Inspect : IRaftJob;
+    public sealed record Inspect(int Depth = 0) : IRaftJob;
+
+    [RaftType("inspect")]
+    public sealed record FailingInspect : IRaftJob;
 
     private sealed record Parcel(int Weight);
 
@@ -66,6 +69,8 @@ internal static class PlacedParcels
 
         public bool HasSecondDrop { get; set; }
 
+        public bool DropsDepth { get; set; }
+
         public bool IsMisnamed { get; set; }
 
         public int Vat { get; set; }
@@ -78,8 +83,11 @@ internal static class PlacedParcels
 
     public sealed class Parcels : RaftTableMachine
     {
+        private readonly bool _dropsDepth;
+
         public Parcels(Release release)
         {
+            _dropsDepth = release.DropsDepth;
             if (release.HasIndex)
                 Declare(weight => new IndexedParcel(weight), parcels => parcels.Seek(parcel => parcel.Weight).Count());
             else if (release.Migrates)
@@ -98,6 +106,8 @@ internal static class PlacedParcels
                 Drop(2, "labels");
             if (release.HasSecondDrop)
                 Drop(2, "stickers");
+            if (release.DropsDepth)
+                Drop(2, "command:inspect.Depth");
             Engine.RowsOfAChore = 0;
             release.Engines.Add(Engine);
         }
@@ -119,7 +129,10 @@ internal static class PlacedParcels
             var parcels = Table<int, TRow>("parcels");
             Command((Add add) =>
                 Enumerable.Range(add.First, add.Rows).ToList().ForEach(id => parcels.Set(-id, create(id % 97))));
-            Job((Inspect _) => parcels.Seek(), (_, _, _) => { });
+            if (_dropsDepth)
+                Job((FailingInspect _) => parcels.Seek(), (_, _, _) => throw new FormatException());
+            else
+                Job((Inspect _) => parcels.Seek(), (_, _, _) => { });
             Query((Weigh _) => count(parcels), inBackground: true);
             return parcels;
         }

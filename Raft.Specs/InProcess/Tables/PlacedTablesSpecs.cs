@@ -134,6 +134,30 @@ public sealed class PlacedTablesSpecs
         IRaftClient<Parcels> Client() => set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
     }
 
+    [Fact]
+    public async Task No_shard_switches_if_a_job_comes_in_the_way_of_another_during_the_copy()
+    {
+        var release = new Release();
+        await using var set = await Hosts(release, shards: 2).Found(0, 1, 2);
+        await Write(set, 0);
+        (release.Migrates, release.DropsDepth) = (true, true);
+        await set.Stop(0, 1, 2);
+        await set.Start(0, 1, 2);
+        await Write(set, 1);
+        await set.Settled();
+        var client = set.Shop[0].GetRequiredService<IRaftClient<Parcels>>();
+        var activation = client.Activate(2);
+        await Wait.For(
+            "both shards copy", () => set.Raft("tables", "--group", "bank"),
+            listed => listed.Output.Split("running").Length > 2);
+
+        await client.CancelJob((await client.SendAll(new FailingInspect()))[0].Id);
+        release.Pace(256);
+
+        Assert.Contains("has ended", (await Assert.ThrowsAsync<CommandFailedException>(() => activation)).Message);
+        Assert.True(await client.Versions() is { Active: 1, ActiveInSome: 0 });
+    }
+
     /// <summary>A client of version 0.8.0 switches one shard after the other.</summary>
     [Fact]
     public async Task A_corrected_migration_is_activated_in_the_shards_that_have_not_switched()

@@ -73,7 +73,7 @@ internal sealed class PlacementProblems(SetView set, PlacementPlan plan, string?
         if (blocked is not null)
             return $"Waits, because {blocked}";
         if (!set.IsFounded)
-            return "Waits for the order to found the set";
+            return "Waits for the order to found the set, or for its other hosts: if it exists, check the seed nodes";
         if (set.IsDrill)
             return "Moves nothing, because this is a drill";
         if (set.Shards.Where(shard => shard.IsMoving).ToList() is [_, ..] moving)

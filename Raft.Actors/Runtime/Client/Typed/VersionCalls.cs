@@ -58,6 +58,10 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
             if (Array.Exists(before, one => one.Oldest < version))
                 all = [.. all.Where((_, at) => before[at].Oldest < version)];
             var ready = await Copy(all, version, namesShard: isSet, cancel).ConfigureAwait(false);
+
+            // A job or a timer may have come in the way while the copies ran, so each shard checks again.
+            if (isSet && !onlyRehearses)
+                ready = await Copy(all, version, namesShard: true, cancel).ConfigureAwait(false);
             if (isSet && !onlyRehearses && RefusalOfTables(version, ready) is { } meanwhile)
                 throw new RaftRequestException(meanwhile);
         }
@@ -67,8 +71,18 @@ internal sealed class VersionCalls(Func<CancellationToken, Task<IEnumerable<Raft
                 await Order(group, new(version, IsRehearsal: true), cancel).ConfigureAwait(false);
         }
 
-        foreach (var group in onlyRehearses ? [] : all)
-            await Order(group, new(version, IsRehearsal: false), cancel).ConfigureAwait(false);
+        foreach (var (at, group) in onlyRehearses ? [] : all.Index())
+        {
+            try
+            {
+                await Order(group, new(version, IsRehearsal: false), cancel).ConfigureAwait(false);
+            }
+            catch (CommandFailedException refused) when (at > 0)
+            {
+                throw new CommandFailedException(
+                    $"the shards before {group.Group} have switched, so do not roll back. There, {refused.Message}");
+            }
+        }
     }
 
     private async Task<ReadOnlyMemory<byte>> Order(RaftClient group, ActivationRequest order, CancellationToken cancel)

@@ -1,9 +1,12 @@
 using Raft.Actors.Machines;
+using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Pure.Tables.Jobs;
 
 public sealed class JobSpecs : JobBench
 {
+    private const ProblemCode Paused = ProblemCode.TablesPaused;
+
     private RaftTable<int, Item> _items = null!;
 
     [Fact]
@@ -163,6 +166,7 @@ public sealed class JobSpecs : JobBench
         var job = Start(() => Machine.Removes(users, 1));
         DeployRaise(more: Migrating);
         Assert.Contains($"before the job {job.Id} has ended", Fails(() => Activate(2)));
+        Assert.Contains($"--cancel-job {job.Id}", Engine.Symptoms.Single(one => one.Code == Paused).Advice);
 
         DeployRaise(more: Old);
         Assert.Equal((RaftJobState.Done, 1), Finish(job));
