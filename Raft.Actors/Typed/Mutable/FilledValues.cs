@@ -91,12 +91,12 @@ internal sealed class FilledValues(StoredObjects stored, Func<Type, AkkaMember[]
         return own;
     }
 
-    /// <summary>The order does not count, because even a list may have it from a hash table.</summary>
+    /// <summary>Only the order of a list counts, and not if a constructor derives it, perhaps from a set.</summary>
     private FieldHash VisitItems(string path, IEnumerable items, FieldHash place, int depth)
     {
         var first = items.Cast<object?>().Take(MostItems + 1).ToList();
-        foreach (var item in first.Count > MostItems || depth == MostDepth ? [] : first)
-            Visit($"{path}[]", item, place, depth + 1);
+        foreach (var (at, item) in first.Count > MostItems || depth == MostDepth ? [] : first.Index())
+            Visit($"{path}[]", item, place.And(items is IList && !_member.IsNeverRead ? at : 0), depth + 1);
         return Note(path, FormattableString.Invariant($"[{first.Count} items]"), place);
     }
 

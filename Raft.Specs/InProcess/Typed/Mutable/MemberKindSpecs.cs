@@ -48,6 +48,7 @@ public sealed class MemberKindSpecs : TestKit
         { typeof(WithoutSetter<>), "Vat was 19, and is now 21" },
         { typeof(WithField<>), "Vat was 19, and is now 21" },
         { typeof(OwnList<>), "Rates[] was 19, and is now 21" },
+        { typeof(Reordered<>), "Rates[], which now gets other values" },
         { typeof(Mapped<>), "Rates[].value, which now gets other values" },
     };
 
@@ -319,6 +320,12 @@ public sealed class MemberKindSpecs : TestKit
         where T : IRelease
     {
         public Rates Rates { get; set; } = [T.Vat];
+    }
+
+    private sealed class Reordered<T>
+        where T : IRelease
+    {
+        public List<int> Rates { get; set; } = [T.Vat, 40 - T.Vat];
     }
 
     private sealed class Mapped<T>
