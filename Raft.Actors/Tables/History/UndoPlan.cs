@@ -25,8 +25,8 @@ internal sealed record UndoStep(
     /// <inheritdoc cref="LoggedCommand.Receipt"/>
     public ReadOnlyMemory<byte> Receipt { get; init; }
 
-    /// <summary>The job of which it is a step, or 0.</summary>
-    public long Job { get; init; }
+    /// <summary>Its own position, or for the step of a job that of the command with which the jobs began.</summary>
+    public long Origin { get; init; }
 
     public override string ToString() =>
         $"{Name}{Correction.AtPosition}{Position}{(UtcMs > 0 ? $" ({RestorePoint.TextOf(UtcMs)})" : "")}";
@@ -41,7 +41,7 @@ internal sealed record UndoStep(
         {
             Missed = from.List((ref rest) => rest.Blob()),
             Receipt = from.Blob(),
-            Job = from.Number(),
+            Origin = from.Number(),
         };
 
         static TableRow? ReadRow(ReadOnlyMemory<byte> row) => row.IsEmpty ? null : TableRow.Read(row);
@@ -50,7 +50,7 @@ internal sealed record UndoStep(
     public ReadOnlyMemory<byte> Write() => new CompactWriter().Number(Position).Number(UtcMs).Text(Name)
         .List(Rows, (to, row) => to.Blob(row.Name.Span).Blob((row.Before?.Write() ?? default).Span)
             .Blob((row.After?.Write() ?? default).Span))
-        .Texts(Work).List(Missed, (to, name) => to.Blob(name.Span)).Blob(Receipt.Span).Number(Job).Written;
+        .Texts(Work).List(Missed, (to, name) => to.Blob(name.Span)).Blob(Receipt.Span).Number(Origin).Written;
 }
 
 /// <summary>
@@ -69,9 +69,9 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     private readonly Dictionary<long, (long Position, string What)> _borders = [];
 
     // By their ids: the running jobs that chosen commands have started.
-    private readonly SortedDictionary<long, JobOrder> _jobs = [];
+    private readonly SortedDictionary<long, (JobOrder Order, long Origin)> _jobs = [];
 
-    // By the same ids: the receipt of a command that has only started the job. Its first change will free that.
+    // By their origins: the receipts of commands that have started jobs. The first change of a row will free one.
     private readonly Dictionary<long, ReadOnlyMemory<byte>> _receipts = [];
 
     private long _count;
@@ -86,22 +86,19 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     {
         var job = command.StepOf?.Id ?? 0;
         isChosen = job > 0 ? _jobs.ContainsKey(job) : isChosen;
+        var origin = isChosen && job > 0 ? _jobs[job].Origin : command.Position;
         foreach (var started in isChosen ? command.StartedJobs : [])
         {
-            _jobs[started.Id] = started;
-            if (command.Rows.Count == 0)
-                _receipts[started.Id] = command.Receipt;
+            _jobs[started.Id] = (started, origin);
+            if (job == 0)
+                _receipts[origin] = command.Receipt;
         }
 
-        var receipt = command.Rows.Exists(row => !row.IsSame) && _receipts.Remove(job, out var ofStart)
+        var receipt = command.Rows.Exists(row => !row.IsSame) && _receipts.Remove(origin, out var ofStart)
             ? ofStart
             : command.Receipt;
         foreach (var ended in command.EndedJobs)
-        {
             _jobs.Remove(ended.Id);
-            _receipts.Remove(ended.Id);
-        }
-
         NoteBorders(command.Before.Catalog, command.After.Catalog, command.Position);
         var step = new UndoStep(command.Position, command.UtcMs, command.Name, [], []);
         if (isChosen && !command.IsBackground && (command.Rows.Count > 0 || command.Work.Any()))
@@ -112,7 +109,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
                 Work = [.. command.Work],
                 Missed = [.. command.MissedRemovals],
                 Receipt = receipt,
-                Job = job,
+                Origin = origin,
             };
             _notes.Add(Row.Key(TableHead.Meta, default, ++_count).With(step.Write()));
             foreach (var key in command.Rows.Select(row => KeyOf(row.Name)).Where(key => _notes.View.Find(key) is null))
@@ -129,7 +126,7 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <exception cref="InvalidDataException">A chosen job still runs there.</exception>
     public IEnumerable<UndoStep> Steps(RolledTables end, ShardHistory shard)
     {
-        if (_jobs.Values.FirstOrDefault() is { } job)
+        if (_jobs.Values.FirstOrDefault().Order is { } job)
             throw new InvalidDataException(
                 $"job {job.Id} of {job.Command} still runs where the log ends, so its later steps would stay. End it "
                 + $"with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log backup has "
@@ -145,10 +142,10 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
 
             // A job that ran again would change the rows of its remaining steps twice.
             var line = obstacle is not null ? null
-                : lines.Of(partlyKept.Contains(step.Job) ? step with { Receipt = default } : step);
+                : lines.Of(partlyKept.Contains(step.Origin) ? step with { Receipt = default } : step);
             obstacle ??= UndoLines.Obstacle(line) ?? references.Obstacle(step) ?? uniques.TakeBack(step);
-            if (obstacle is not null && step.Job > 0)
-                partlyKept.Add(step.Job);
+            if (obstacle is not null && step.Origin != step.Position)
+                partlyKept.Add(step.Origin);
             if (obstacle is not null)
                 Keep(step, step.Rows, step.Missed);
             else

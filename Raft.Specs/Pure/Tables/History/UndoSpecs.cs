@@ -369,16 +369,34 @@ public sealed class UndoSpecs : HistoryBench
     }
 
     [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public void The_id_of_a_job_is_freed_unless_one_of_its_steps_stays(bool isEdited, int freed)
+    [InlineData("itself", false, 1)]
+    [InlineData("itself", true, 0)]
+    [InlineData("with a row", false, 1)]
+    [InlineData("with a row", true, 0)]
+    [InlineData("from a job", false, 1)]
+    [InlineData("from a job", true, 0)]
+    public void The_id_of_a_job_is_freed_unless_one_of_its_steps_stays(string start, bool isEdited, int freed)
     {
         var items = Deploy<int>((release, table) =>
-            release.Visits((Reprice _) => table.Seek(), (_, key, _) => table.Set(key, 7)));
+        {
+            release.Visits((Raise _) => table.Seek().Through(9), (_, key, _) => table.Set(key, 7));
+            release.Visits((Reprice _) => table.Seek(), (_, key, _) =>
+            {
+                if (start == "itself")
+                    table.Set(key, 7);
+                else if (key == 1)
+                    release.Starts(new Raise());
+            });
+            release.On((Pay _) =>
+            {
+                table.Set(100, 1);
+                return (int)release.Starts(new Raise()).RowsDone;
+            });
+        });
         Load(items, 9, key => key <= 3 ? 7 : 0);
         BackUp(0);
         BatchUtcMs = Wrong * 1000;
-        Send(new Reprice("once"));
+        _ = start == "with a row" ? Send(new Pay(1)) : Send(new Reprice("once")).Id;
         FinishChores();
         if (isEdited)
             DoAt(Wrong + 1, () => items.Set(9, 1));
