@@ -38,38 +38,69 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
     }
 
-    /// <summary>Refuses a client's command after its handler has run, if it would ignore or erase a value.</summary>
-    /// <param name="tables">The transaction.</param>
-    /// <param name="before">Its changes before the handler.</param>
+    /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>
+    /// <param name="scope">The handler.</param>
+    /// <param name="before">The changes of its transaction, and the number of jobs, before it.</param>
     /// <param name="migrations">Those of the leader's release.</param>
     /// <param name="trials">Runs the handler again.</param>
-    public void Check(TableTransaction tables, RowChanges before, DeclaredMigrations migrations, CommandTrials trials)
+    public void Check(
+        TableScope scope, (RowChanges Rows, int Jobs) before, DeclaredMigrations migrations, CommandTrials trials)
     {
-        foreach (var row in tables.Rows.Changes.All.Where(one => one.Table == TableHead.Data && !one.IsDeleted))
+        var tables = scope.Tables;
+        CheckIgnored(tables, before.Rows);
+        foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before.Rows) : [])
         {
-            if (tables.Rows.Find(row, before) is not { } replaced)
-                continue;
-            var table = tables.Binding.TableOf(row)!;
-            var old = table.Complete(TableRow.Of(replaced));
-            if (Ignored is not null && !table.Row.KnowsAll && StoredJson.Project(old, table.Row).Hidden is { } hidden)
-                throw tables.Fail(TableFailure.NeedsUpgrade(
-                    $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
-                    + $"of {hidden}"));
-            if (Assumed.Count > 0 && FormsOf(tables, migrations, table)
-                    .Select(form => Replaced(form, replaced, row, trials)).FirstOrDefault(one => one is not null)
-                    is var (assumed, erased))
-                throw tables.RefuseOnAllNodes(
-                    $"the sender's release does not know {assumed}, so the command would erase the stored value of "
-                    + $"{erased}. Send it from a process whose release has that property");
+            if (FormsOf(tables, migrations, table).Select(form => Replaced(form, old, row, trials))
+                    .FirstOrDefault(one => one is not null) is var (assumed, erased))
+                throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
+        }
+
+        foreach (var job in tables.Jobs.Skip(before.Jobs).Where(one => one.Kind == JobKind.Visit))
+        {
+            if (Assumed.Find(one => PassesOn(scope, job.Order!, one, trials)) is { } passed)
+                throw Refusal(tables, passed.Path, "the job that it starts could erase stored values");
         }
     }
 
-    /// <summary>Refuses a command that has started a job, whose rows nobody can check yet.</summary>
-    public void RefuseJob(TableTransaction tables) => throw (Assumed is [var first, ..]
-        ? tables.RefuseOnAllNodes(
-            $"the sender's release does not know {first.Path}, so its job could erase stored values. Send it from a "
-            + "process whose release has that property")
-        : tables.Fail(StoredJson.Unknown(Ignored!)));
+    /// <summary>The part of that check which a leader that knows more would pass.</summary>
+    public void CheckIgnored(TableTransaction tables, RowChanges before)
+    {
+        foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before))
+        {
+            if (!table.Row.KnowsAll
+                && StoredJson.Project(table.Complete(TableRow.Of(old)), table.Row).Hidden is { } hidden)
+                throw tables.Fail(TableFailure.NeedsUpgrade(
+                    $"this node's release does not know {Ignored}, whose default may be meant to replace the value "
+                    + $"of {hidden}"));
+        }
+    }
+
+    private static IEnumerable<(BoundTable Table, Row Old, Row Next)> ReplacedRows(
+        TableTransaction tables, RowChanges before) =>
+        from row in tables.Rows.Changes.All
+        where row.Table == TableHead.Data && !row.IsDeleted
+        let old = tables.Rows.Find(row, before)
+        where old is not null
+        select (tables.Binding.TableOf(row)!, old, row);
+
+    private static CommandFailedException Refusal(TableTransaction tables, string assumed, string harm) =>
+        tables.RefuseOnAllNodes($"the sender's release does not know {assumed}, so {harm}. " + (tables.Stepping is null
+            ? "Send it from a process whose release has that property"
+            : "Roll back until the job has ended, or cancel it"));
+
+    /// <summary>
+    /// Whether a job gets the default of a property. A job with the sender's own bytes checks each of its rows, but it
+    /// is better refused than stopped halfway, unless the default is null.
+    /// </summary>
+    private static bool PassesOn(TableScope scope, JobOrder job, Lacked assumed, CommandTrials trials)
+    {
+        var (jobs, json) = (new JobRecords(scope.Tables), assumed.Property.Default ?? "null");
+        if (scope.Sent is var (_, sent) && jobs.CommandOf(job).Span.SequenceEqual(sent.Span))
+            return json != "null";
+        var record = scope.Tables.Rows.Find(JobRecords.KeyOf(job.Id))!;
+        return trials.Of(record, assumed, "", JsonElement.Parse(json)).DefaultIfEmpty()
+            .Any(other => other is null || !other.Value.Span.SequenceEqual(record.Value.Span));
+    }
 
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;
 

@@ -124,10 +124,10 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             return new(command, step => step(tables, command));
         return foreign.Chosen is { } chosen ? throw StoredJson.Unknown(chosen) : new(command, step =>
         {
-            var (work, before) = (scope.PendingWork, tables.Rows.Changes.Copy());
+            var (work, before, jobs) = (scope.PendingWork, tables.Rows.Changes.Copy(), tables.Jobs.Length);
             step(tables, command);
             tables.ThrowIfFailed();
-            foreign.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message, step));
+            foreign.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, step));
         });
     }
 
@@ -171,6 +171,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var (work, jobs) = (scope.PendingWork, tables.Jobs.Length);
+        scope.Sent = foreign is null ? null : (command, AsStored(tables, message));
         tables.CommandName = message.Name;
         tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -179,15 +180,12 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw caught;
         tables.CheckReferences();
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
+        // But a timer can wait for a leader that knows all its properties.
+        if (cause == EntryCause.Timer)
+            foreign?.CheckIgnored(tables, before);
         if (cause == EntryCause.Client)
         {
-            if (tables.Jobs.Length > jobs)
-                foreign?.RefuseJob(tables);
-            foreign?.Check(tables, before, release.Migrations, TrialsOf(scope, work, before, message, (aside, read) =>
-            {
-                aside.Runs(handler.Code, read);
-                handler.Run(read);
-            }));
+            foreign?.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, Again));
             CallerShapes.Check(tables, caller, own);
             // A sender with version 0.8.0 may expect the hidden value in any record of the reply.
             if (message.SenderHash == 0 && tables.HasMetHidden
@@ -198,7 +196,16 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
 
         receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true }, own);
         return written;
+
+        void Again(TableTransaction aside, object variant)
+        {
+            aside.Runs(handler.Code, variant);
+            handler.Run(variant);
+        }
     }
+
+    private static ReadOnlyMemory<byte> AsStored(TableTransaction tables, StoredMessage message) =>
+        (message with { Revision = Math.Min(message.Revision, tables.Catalog.Revision) }).Write();
 
     private CommandTrials TrialsOf(
         TableScope scope, PendingWork work, RowChanges before, StoredMessage command,

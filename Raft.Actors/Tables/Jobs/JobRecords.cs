@@ -31,7 +31,7 @@ internal sealed class JobRecords(TableTransaction tables)
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
         if (tables.Jobs.Count(one => one.Order is not null) >= TableLimits.RunningJobs)
-            throw tables.Fail(TooMany());
+            throw tables.Fail(TooMany(name));
         var last = tables.Rows.Between(TableHead.Meta, Prefix, KeyBytes.After(Prefix), true, tables.Rows.Changes)
             .Select(Record.Of).FirstOrDefault();
         var (index, count) = (shard?.Index ?? 0, shard?.Count ?? 1);
@@ -74,19 +74,20 @@ internal sealed class JobRecords(TableTransaction tables)
 
     public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Value.Command;
 
-    private static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
+    public static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
 
     /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
-    private CommandFailedException TooMany()
+    private CommandFailedException TooMany(string name)
     {
         var reason = $"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables";
-        var heads = tables.Jobs
-            .Where(job => job.Kind == JobKind.Visit || job.Order?.Halt is JobHalt.None or JobHalt.Waits)
-            .DistinctBy(job => job.Lane);
-        return tables.Stepping is not { } own || heads.Any(job => job.Lane != own.Lane && !job.IsStuck)
+        if (tables.Stepping is not { } own)
+            return TableFailure.NotNow(reason);
+        var running = tables.Jobs.Where(job => job.Order is not null && !job.Is(own) && job.HoldsItsLane)
+            .DistinctBy(job => job.Lane).Where(job => !job.IsStuck).ToList();
+        tables.AwaitsOwnJobs = name == own.Order!.Name && running.Exists(job => job.Lane == own.Lane);
+        return tables.AwaitsOwnJobs || running.Exists(job => job.Lane != own.Lane)
             ? TableFailure.NotNow(reason)
-            : CommandFailedException.TooLarge(
-                $"{reason}. Those of one type run in their order, so give the jobs that a job starts another type");
+            : CommandFailedException.TooLarge(reason);
     }
 
     private TableJob? Running(long id) => tables.Jobs.FirstOrDefault(job => job.Order?.Id == id);

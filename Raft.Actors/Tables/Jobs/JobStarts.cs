@@ -14,7 +14,11 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
     /// <summary>The range is computed once here, so that a wrong command fails and leaves no failing job.</summary>
     public RaftJob Visit(IRaftJob command)
     {
-        var (stored, name) = (release.Handlers.WriteCommand(command), TypeNames.KeyOf(command.GetType()));
+        // The bytes of another release tell each step which values its sender has chosen.
+        var stored = _scope.Sent is var (sent, bytes) && ReferenceEquals(sent, command)
+            ? bytes
+            : release.Handlers.WriteCommand(command);
+        var name = TypeNames.KeyOf(command.GetType());
         var declared = release.Jobs.GetValueOrDefault(name) ?? throw new InvalidOperationException(
             $"{command.GetType().Name} has an ordinary handler. Register it with Job, and not with Command");
         return Start(JobOf(JobKind.Visit, declared.RangeIn(release, Tables, command).Table), name, stored).Shown;

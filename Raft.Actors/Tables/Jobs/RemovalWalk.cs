@@ -19,6 +19,9 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     /// <summary>The start's look at all children ends here, so that its command can go on.</summary>
     private const double ShareOfACheck = 0.5;
 
+    /// <summary>Enough for a hundred children, also if an earlier start in the command has used that share.</summary>
+    private const int LeastMoves = 300;
+
     /// <summary>A start looks at so many, whatever its command has read before.</summary>
     private const int LeastHolders = 100;
 
@@ -34,8 +37,9 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     public void CheckStart()
     {
         _ = HoldersOf(root).TakeWhile((_, at) => at < LeastHolders || tables.UsedShare < MaxShare).Count();
+        var moves = 0;
         if (MayBeHeld(root.Table, []))
-            _ = Walk(() => tables.UsedShare > ShareOfACheck).Count();
+            _ = Walk(() => tables.UsedShare > (++moves > LeastMoves ? ShareOfACheck : MaxShare - 0.05)).Count();
     }
 
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>

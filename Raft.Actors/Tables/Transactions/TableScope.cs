@@ -9,6 +9,9 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
 
     public TableTransaction Tables => tables;
 
+    /// <summary>The command and its bytes if it is from a release with other properties; otherwise null.</summary>
+    public (object Command, ReadOnlyMemory<byte> Bytes)? Sent { get; set; }
+
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>
     public static TableTransaction? TablesOf(Handlers machine) => (Find(machine) as TableScope)?.Tables;
 

@@ -91,10 +91,11 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         {
             CommandFailedException { TooOld: not null } =>
                 !tables.IsSameOnAllNodes && Inputs.AwaitsHandover() ? JobHalt.Waits : JobHalt.NeedsRelease,
-            CommandFailedException { IsTemporary: true } => JobHalt.Waits,
+            CommandFailedException { IsTemporary: true } =>
+                tables.AwaitsOwnJobs ? JobHalt.AwaitsOwnJobs : JobHalt.Waits,
             _ => JobHalt.Failed,
         };
-        var pauseMs = halt == JobHalt.Waits ? WaitMs : RetryMs;
+        var pauseMs = halt is JobHalt.Waits or JobHalt.AwaitsOwnJobs ? WaitMs : RetryMs;
         return job with { Order = order with { Halt = halt }, RetryMs = clockMs + pauseMs };
     }
 

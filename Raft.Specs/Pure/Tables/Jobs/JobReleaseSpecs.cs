@@ -22,11 +22,47 @@ public sealed class JobReleaseSpecs : JobBench
     }
 
     [Fact]
-    public void Nor_can_an_old_leader_if_it_would_ignore_a_null()
+    public void Nor_can_it_through_another_command_unless_the_job_does_not_get_the_default()
     {
+        Assert.Contains("the job that it starts could erase", NeedsUpgrade(() => Send(new OldAsk(7))));
+
+        Assert.Equal((RaftJobState.Done, 6), Finish(Send(new OldAsk(-7))));
+    }
+
+    [Fact]
+    public void A_timer_of_either_release_starts_a_job_that_waits_instead_of_losing_a_value()
+    {
+        Do(() => Machine.Later(new Rate(7, "EUR")));
+        DeployOld();
+        Tick();
+        FinishChores();
+        DeployNew();
+        Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
+        ClockMs += 10_000;
+        FinishChores();
+        Assert.Equal(new(7, "EUR"), Read(() => _items[1]));
+
+        Load(_items, 6, _ => new(1, "JPY"));
+        DeployOld();
+        Do(() => Machine.Later(new OldRate(8)));
+        DeployNew();
+        Tick();
+        FinishChores();
+        Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
+        Assert.EndsWith("or cancel it", Assert.Single(Engine.Symptoms).Detail);
+    }
+
+    [Fact]
+    public void The_timer_of_an_ordinary_command_also_waits_for_a_leader_that_knows_its_values()
+    {
+        Do(() => Machine.Later(new NewPrice(7, "EUR")));
+
         DeployOld();
 
-        Assert.Contains("command:rate.Currency", NeedsUpgrade(() => Send(new Rate(7, null))));
+        Assert.Contains("command:price.Currency", Assert.Throws<CommandFailedException>(Tick).Message);
+        Assert.Equal(1, Pending.TimerCount);
+        DeployNew();
+        Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
     }
 
     [Theory]
@@ -69,15 +105,23 @@ public sealed class JobReleaseSpecs : JobBench
         for (var left = SpecRun.Size(60, 600); left > 0; left--)
         {
             var before = Rows();
-            if (random.Next(2) == 0)
+            var (isOld, cents) = (random.Next(2) == 0, 2 + jobs.Count);
+            if (isOld)
                 DeployOld();
-            var cents = 2 + jobs.Count;
-            switch (random.Next(8))
+            switch (random.Next(12))
             {
                 case 0: Try(new OldRate(cents)); break;
                 case 1 or 2: Try(new Rate(cents, random.GetItems(["EUR", "JPY", null], 1)[0])); break;
                 case 3 when jobs.Find(one => StateOf(one.Job)!.State == RaftJobState.Waiting).Job is { } halted:
                     Cancel(halted);
+                    break;
+                case 4: Try(new OldAsk(cents)); break;
+                case 5:
+                    IRaftJob later = isOld ? new OldRate(cents) : new Rate(cents);
+                    Do(() => Machine.Later(later));
+                    (isOld ? DeployNew : new Action(DeployOld))();
+                    Tick();
+                    jobs.Add((new(Index, RaftJobState.Running, 0), later));
                     break;
                 default:
                     ClockMs += 10_000;
@@ -97,19 +141,41 @@ public sealed class JobReleaseSpecs : JobBench
 
         List<Priced> Rows() => Read(() => _items.Seek().Select(item => item.Value).ToList());
 
-        void Try(IRaftJob command)
+        void Try(IRaftCommand<RaftJob> command)
         {
             var refusal = Record.Exception(() => jobs.Add((Send(command), command)));
             Assert.True(refusal is null or CommandFailedException { TooOld: not null }, refusal?.Message);
         }
     }
 
-    private void DeployOld() => Deploy<Item>((release, items) => release.Visits(
-        (OldRate _) => items.Seek(), (job, key, item) => items.Set(key, item with { Cents = job.Cents })));
+    private void DeployOld() => Deploy<Item>((release, items) =>
+    {
+        release.Visits(
+            (OldRate _) => items.Seek(), (job, key, item) => items.Set(key, item with { Cents = job.Cents }));
+        release.On((OldAsk ask) => release.Starts(new OldRate(ask.Cents)));
+        release.Does((OldPrice price) => items.Set(1, items[1] with { Cents = price.Cents }));
+    });
 
-    private void DeployNew() => _items = Deploy<Priced>((release, items) => release.Visits(
-        (Rate _) => items.Seek(),
-        (job, key, item) => items.Set(key, item with { Cents = job.Cents, Currency = job.Currency })));
+    private void DeployNew() => _items = Deploy<Priced>((release, items) =>
+    {
+        release.Visits(
+            (Rate _) => items.Seek(),
+            (job, key, item) => items.Set(key, item with { Cents = job.Cents, Currency = job.Currency }));
+        release.On((NewAsk ask) => release.Starts(new Rate(ask.Cents, ask.Cents < 0 ? "JPY" : ask.Currency)));
+        release.Does((NewPrice price) => items.Set(1, new(price.Cents, price.Currency)));
+    });
+
+    [RaftType("ask-for-rate")]
+    private sealed record OldAsk(int Cents) : IRaftCommand<RaftJob>;
+
+    [RaftType("ask-for-rate")]
+    private sealed record NewAsk(int Cents, string? Currency = "EUR") : IRaftCommand<RaftJob>;
+
+    [RaftType("price")]
+    private sealed record OldPrice(int Cents) : IRaftCommand;
+
+    [RaftType("price")]
+    private sealed record NewPrice(int Cents, string? Currency = "EUR") : IRaftCommand;
 
     private sealed record Item(int Cents);
 

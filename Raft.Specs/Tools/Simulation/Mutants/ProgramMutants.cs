@@ -28,7 +28,7 @@ internal static class ProgramMutants
         Of("an old leader ignores a chosen value", nameof(TableHandlers),
             "cause == EntryCause.Client && foreign?.Chosen", "cause == EntryCause.Tick && foreign?.Chosen"),
         Of("an old sender's default replaces a value", nameof(ForeignCommand),
-            "Assumed.Count > 0 &&", "Assumed.Count < 0 &&"),
+            "Assumed.Count > 0 ?", "Assumed.Count < 0 ?"),
         OfCopies("a copied row loses a hidden value", nameof(RecordOrigins),
             "origin != one.Mark", "origin is null && origin != one.Mark"),
         OfCopies("a new record keeps the hidden values of the one that it replaces", nameof(RecordOrigins),

@@ -165,7 +165,7 @@ internal sealed class ProgramRun
         _cluster.Commit();
     }
 
-    /// <summary>All nodes get a build. If it may need a line, the programmer adds those that its refusal names.</summary>
+    /// <summary>All nodes get a build. If it may need lines, it gets those that its refusal names.</summary>
     private void Deploy(GeneratedRelease release, Flaw flaw = Flaw.None, bool lacksNotes = false)
     {
         StartAll([]);
