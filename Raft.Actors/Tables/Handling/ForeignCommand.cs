@@ -98,8 +98,8 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         if (scope.Sent is var (_, sent) && jobs.CommandOf(job).Span.SequenceEqual(sent.Span))
             return json != "null";
         var record = scope.Tables.Rows.Find(JobRecords.KeyOf(job.Id))!;
-        return trials.Of(record, assumed, "", JsonElement.Parse(json)).DefaultIfEmpty()
-            .Any(other => other is null || !other.Value.Span.SequenceEqual(record.Value.Span));
+        var others = trials.Of(record, assumed, "", JsonElement.Parse(json)).ToList();
+        return others is [] || others.Exists(other => other?.Value.Span.SequenceEqual(record.Value.Span) == false);
     }
 
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;

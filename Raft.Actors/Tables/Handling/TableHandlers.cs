@@ -180,9 +180,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw caught;
         tables.CheckReferences();
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
-        // But a timer can wait for a leader that knows all its properties.
-        if (cause == EntryCause.Timer)
-            foreign?.CheckIgnored(tables, before);
+        // But a timer with a value that this release would ignore can wait for a leader that knows it.
+        if (cause == EntryCause.Timer && foreign is { Chosen: not null })
+            foreign.CheckIgnored(tables, before);
         if (cause == EntryCause.Client)
         {
             foreign?.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, Again));

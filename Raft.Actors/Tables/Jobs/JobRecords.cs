@@ -31,7 +31,7 @@ internal sealed class JobRecords(TableTransaction tables)
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
         if (tables.Jobs.Count(one => one.Order is not null) >= TableLimits.RunningJobs)
-            throw tables.Fail(TooMany(name));
+            throw tables.Fail(TooMany());
         var last = tables.Rows.Between(TableHead.Meta, Prefix, KeyBytes.After(Prefix), true, tables.Rows.Changes)
             .Select(Record.Of).FirstOrDefault();
         var (index, count) = (shard?.Index ?? 0, shard?.Count ?? 1);
@@ -77,17 +77,17 @@ internal sealed class JobRecords(TableTransaction tables)
     public static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
 
     /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
-    private CommandFailedException TooMany(string name)
+    private CommandFailedException TooMany()
     {
         var reason = $"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables";
-        if (tables.Stepping is not { } own)
-            return TableFailure.NotNow(reason);
-        var running = tables.Jobs.Where(job => job.Order is not null && !job.Is(own) && job.HoldsItsLane)
-            .DistinctBy(job => job.Lane).Where(job => !job.IsStuck).ToList();
-        tables.AwaitsOwnJobs = name == own.Order!.Name && running.Exists(job => job.Lane == own.Lane);
-        return tables.AwaitsOwnJobs || running.Exists(job => job.Lane != own.Lane)
+        var heads = tables.Jobs
+            .Where(job => job.Kind == JobKind.Visit || job.Order?.Halt is JobHalt.None or JobHalt.Waits)
+            .DistinctBy(job => job.Lane);
+        return tables.Stepping is not { } own || heads.Any(job => job.Lane != own.Lane && !job.IsStuck)
             ? TableFailure.NotNow(reason)
-            : CommandFailedException.TooLarge(reason);
+            : CommandFailedException.TooLarge(
+                $"{reason}. Those of one type run in their order, so cancel this one, and let it start fewer, or of "
+                + "another type");
     }
 
     private TableJob? Running(long id) => tables.Jobs.FirstOrDefault(job => job.Order?.Id == id);

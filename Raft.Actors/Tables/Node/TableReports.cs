@@ -26,7 +26,7 @@ internal static class TableReports
         [.. release.Migrations.Pending(binding.Declared).Where(one => one.Paused.Any())];
 
     public static IEnumerable<Symptom> SymptomsOf(TableState state, TableRelease release) => state.Jobs
-        .Where(job => (job.IsStuck && job.Order?.NeedsOperator != false) || job.Phase == MigrationPhase.Failed)
+        .Where(job => (job.IsStuck && job.Order?.Halt != JobHalt.Waits) || job.Phase == MigrationPhase.Failed)
         .Take(MaxSymptoms)
         .Select(job => job.Kind switch
         {
@@ -138,7 +138,7 @@ internal static class TableReports
 
     private static TableWork Show(string name, string state, TableJob job) =>
         new(name,
-            job.AwaitsFill || job.Order?.Halt is not (null or JobHalt.None or JobHalt.Failed) ? "waiting"
+            job.AwaitsFill || job.Order?.Halt is JobHalt.Waits or JobHalt.NeedsRelease ? "waiting"
                 : job.IsStuck || job.Phase == MigrationPhase.Failed ? "failed" : state,
             job.Kind == JobKind.Fill ? null : job.RowsDone, [.. job.Problems]);
 }

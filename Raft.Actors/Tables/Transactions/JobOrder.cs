@@ -12,9 +12,6 @@ internal enum JobHalt : byte
     NeedsRelease = 2,
 
     Failed = 3,
-
-    /// <summary>It has started as many jobs of its own type as there is room for, so those go first.</summary>
-    AwaitsOwnJobs = 4,
 }
 
 /// <summary>What a <see cref="TableJob"/> has if a command has started it.</summary>
@@ -26,10 +23,8 @@ internal sealed record JobOrder(long Id, string Name, string Command, JobHalt Ha
 {
     public const string Removal = "removal";
 
-    public bool NeedsOperator => Halt is JobHalt.NeedsRelease or JobHalt.Failed;
-
     public static JobOrder Read(ref CompactReader from) =>
-        new(from.Number(), from.Text(), from.Text(), (JobHalt)from.UpTo((byte)JobHalt.AwaitsOwnJobs));
+        new(from.Number(), from.Text(), from.Text(), (JobHalt)from.UpTo((byte)JobHalt.Failed));
 
     public CompactWriter WriteTo(CompactWriter to) => to.Number(Id).Text(Name).Text(Command).Byte((byte)Halt);
 }

@@ -98,14 +98,9 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public (string? Name, string? Table) Lane => Order is null ? default : (Order.Name, Subject);
 
     /// <summary>
-    /// Whether the later jobs of its type wait for this one, which could otherwise overwrite their rows. Removals
-    /// cannot do that, so they pass one that needs an operator.
-    /// </summary>
-    public bool HoldsItsLane => Order!.Halt != JobHalt.AwaitsOwnJobs && (Kind == JobKind.Visit || !Order.NeedsOperator);
-
-    /// <summary>
-    /// The job that takes the next step, or null: the first in the list whose turn it is in its lane. None of the
-    /// application runs on hold.
+    /// The job that takes the next step, or null: the first in the list whose turn it is in its lane. A job of the
+    /// application waits for the earlier ones of its type, which could otherwise overwrite its rows. Removals cannot, so
+    /// they pass one that needs an operator. None runs on hold.
     /// </summary>
     public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow, bool isOnHold)
     {
@@ -119,7 +114,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         {
             if (job.RetryMs <= clockMs && !waiting.Contains(job.Lane))
                 return job;
-            if (job.HoldsItsLane)
+            if (job.Kind == JobKind.Visit || job.Order!.Halt == JobHalt.Waits)
                 waiting.Add(job.Lane);
         }
 

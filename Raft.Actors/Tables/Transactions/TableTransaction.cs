@@ -52,9 +52,6 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The job of the application that takes a step, or null.</summary>
     public TableJob? Stepping { get; set; }
 
-    /// <summary>Whether that job has no room to start another of its own type until some of those have ended.</summary>
-    public bool AwaitsOwnJobs { get; set; }
-
     /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
     public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
 

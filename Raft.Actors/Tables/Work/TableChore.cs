@@ -91,11 +91,10 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         {
             CommandFailedException { TooOld: not null } =>
                 !tables.IsSameOnAllNodes && Inputs.AwaitsHandover() ? JobHalt.Waits : JobHalt.NeedsRelease,
-            CommandFailedException { IsTemporary: true } =>
-                tables.AwaitsOwnJobs ? JobHalt.AwaitsOwnJobs : JobHalt.Waits,
+            CommandFailedException { IsTemporary: true } => JobHalt.Waits,
             _ => JobHalt.Failed,
         };
-        var pauseMs = halt is JobHalt.Waits or JobHalt.AwaitsOwnJobs ? WaitMs : RetryMs;
+        var pauseMs = halt == JobHalt.Waits ? WaitMs : RetryMs;
         return job with { Order = order with { Halt = halt }, RetryMs = clockMs + pauseMs };
     }
 

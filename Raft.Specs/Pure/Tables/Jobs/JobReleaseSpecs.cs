@@ -65,6 +65,17 @@ public sealed class JobReleaseSpecs : JobBench
         Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
     }
 
+    [Fact]
+    public void It_runs_if_the_release_has_given_that_property_up()
+    {
+        Do(() => Machine.Later(new NewPrice(7, "EUR")));
+        DeployOld(["items.Currency", "command:price.Currency"]);
+
+        Tick();
+
+        Assert.Equal(0, Pending.TimerCount);
+    }
+
     [Theory]
     [InlineData("EUR")]
     [InlineData(null)]
@@ -148,8 +159,11 @@ public sealed class JobReleaseSpecs : JobBench
         }
     }
 
-    private void DeployOld() => Deploy<Item>((release, items) =>
+    private void DeployOld() => DeployOld([]);
+
+    private void DeployOld(string[] unrelated) => Deploy<Item>((release, items) =>
     {
+        Array.ForEach(unrelated, release.Lacks);
         release.Visits(
             (OldRate _) => items.Seek(), (job, key, item) => items.Set(key, item with { Cents = job.Cents }));
         release.On((OldAsk ask) => release.Starts(new OldRate(ask.Cents)));

@@ -270,15 +270,14 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
-    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_lets_those_go_first()
+    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_fails_with_the_remedy()
     {
         DeployRaise((_, _, _) => Machine.Starts(new Raise(Below: 0)));
         Load(_items, TableLimits.RunningJobs + 5, _ => new(0));
         var job = Send(new Raise(Below: 1));
 
-        Assert.Equal(RaftJobState.Waiting, Finish(job).State);
-        Assert.Empty(Engine.Symptoms);
-        Assert.Equal((RaftJobState.Done, TableLimits.RunningJobs + 5), Finish(job));
+        Assert.Equal(RaftJobState.Failed, Finish(job).State);
+        Assert.EndsWith("another type", Assert.Single(Engine.Symptoms).Detail);
     }
 
     [Fact]
