@@ -56,7 +56,10 @@ public sealed class TestTablesSpecs
                   from title in (string[])["Tea", "Coffee"]
                   select cluster.Wait(blog.Send(new Publish(title)));
 
-        Assert.Equal([1, 3, 2, 4], ids);
+        var all = ids.ToList();
+        Assert.Equal([0, 2, 1, 3], all.Select(id => id - all[0]));
+        var begun = DateTimeOffset.FromUnixTimeMilliseconds(all[0] / 1000);
+        Assert.InRange(begun, cluster.UtcNow.AddMinutes(-1), cluster.UtcNow);
     }
 
     [Theory]
