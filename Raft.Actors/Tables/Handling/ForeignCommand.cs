@@ -14,10 +14,14 @@ namespace Raft.Actors.Machines;
 /// <param name="Assumed">The properties that the sender lacks.</param>
 internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed)
 {
+    /// <summary>Whether this release has given up on purpose all the properties that it ignores.</summary>
+    public bool IsGivenUp { get; private init; }
+
     /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
     public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
     {
         var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<Lacked>());
+        var isGivenUp = true;
         foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
         {
             foreach (var part in variant.Properties)
@@ -29,13 +33,18 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
                 else if (!isKnown && isGiven)
                 {
                     ignored ??= part.PathIn(variant.Path);
-                    if (given.ValueKind != JsonValueKind.Null && !schema.Forgoes(part.PathIn(variant.Path)))
+                    if (schema.Forgoes(part.PathIn(variant.Path)))
+                        continue;
+                    isGivenUp = false;
+                    if (given.ValueKind != JsonValueKind.Null)
                         chosen ??= part.PathIn(variant.Path);
                 }
             }
         }
 
-        return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
+        return ignored is null && assumed.Count == 0
+            ? null
+            : new(chosen, ignored, [.. assumed]) { IsGivenUp = isGivenUp };
     }
 
     /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>
@@ -98,8 +107,10 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         if (scope.Sent is var (_, sent) && jobs.CommandOf(job).Span.SequenceEqual(sent.Span))
             return json != "null";
         var record = scope.Tables.Rows.Find(JobRecords.KeyOf(job.Id))!;
-        var others = trials.Of(record, assumed, "", JsonElement.Parse(json)).ToList();
-        return others is [] || others.Exists(other => other?.Value.Span.SequenceEqual(record.Value.Span) == false);
+
+        // Only a run with another value that starts the same job shows that the job does not get the default.
+        var others = trials.Of(record, assumed, "", JsonElement.Parse(json)).OfType<Row>().ToList();
+        return others is [] || others.Exists(other => !other.Value.Span.SequenceEqual(record.Value.Span));
     }
 
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;

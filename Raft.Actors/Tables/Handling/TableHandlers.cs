@@ -181,7 +181,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         tables.CheckReferences();
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         // But a timer with a value that this release would ignore can wait for a leader that knows it.
-        if (cause == EntryCause.Timer && foreign is { Chosen: not null })
+        if (cause == EntryCause.Timer && foreign is { IsGivenUp: false })
             foreign.CheckIgnored(tables, before);
         if (cause == EntryCause.Client)
         {
