@@ -14,14 +14,10 @@ namespace Raft.Actors.Machines;
 /// <param name="Assumed">The properties that the sender lacks.</param>
 internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed)
 {
-    /// <summary>Whether this release has given up on purpose all the properties that it ignores.</summary>
-    public bool IsGivenUp { get; private init; }
-
     /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
-    public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
+    public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, CatalogBinding binding)
     {
         var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<Lacked>());
-        var isGivenUp = true;
         foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
         {
             foreach (var part in variant.Properties)
@@ -30,21 +26,20 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
                 var isKnown = variant.Own!.Find(part.Name) is not null;
                 if (isKnown && !isGiven)
                     assumed.Add(new(part, part.PathIn(variant.Path), AddedAt(part, variant) ?? long.MaxValue));
-                else if (!isKnown && isGiven)
+                else if (!isKnown && isGiven && !IsGone(part.PathIn(variant.Path)))
                 {
                     ignored ??= part.PathIn(variant.Path);
-                    if (schema.Forgoes(part.PathIn(variant.Path)))
-                        continue;
-                    isGivenUp = false;
-                    if (given.ValueKind != JsonValueKind.Null)
+                    if (given.ValueKind != JsonValueKind.Null && !binding.Schema.Forgoes(part.PathIn(variant.Path)))
                         chosen ??= part.PathIn(variant.Path);
                 }
             }
         }
 
-        return ignored is null && assumed.Count == 0
-            ? null
-            : new(chosen, ignored, [.. assumed]) { IsGivenUp = isGivenUp };
+        return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
+
+        // A timer or a job cannot be sent again without a removed property, and no later leader will know that.
+        bool IsGone(string path) => request.Revision != StoredJson.Present
+            && (binding.Schema.Forgoes(path) || binding.Catalog.Removals.Paths.Contains(path));
     }
 
     /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>

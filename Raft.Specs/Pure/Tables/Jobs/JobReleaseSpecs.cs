@@ -76,6 +76,24 @@ public sealed class JobReleaseSpecs : JobBench
         Assert.Equal(0, Pending.TimerCount);
     }
 
+    [Fact]
+    public void So_does_its_job_and_neither_needs_the_lines_once_the_removal_is_stored()
+    {
+        Do(() => Machine.Later(new NewPrice(7, "EUR"), name: "price"));
+        Do(() => Machine.Later(new Rate(8, "EUR"), name: "rate"));
+        DeployOld(["items.Currency", "command:price.Currency", "command:rate.Currency"]);
+        FinishChores();
+
+        // Another table makes it a new release, and no rollback.
+        DeployOld([], release => release.Has<int, int>("later"));
+        Tick();
+        Tick();
+        FinishChores();
+
+        Assert.Equal(0, Pending.TimerCount);
+        Assert.Empty(Engine.Symptoms);
+    }
+
     [Theory]
     [InlineData("EUR")]
     [InlineData(null)]
@@ -161,8 +179,9 @@ public sealed class JobReleaseSpecs : JobBench
 
     private void DeployOld() => DeployOld([]);
 
-    private void DeployOld(string[] unrelated) => Deploy<Item>((release, items) =>
+    private void DeployOld(string[] unrelated, Action<OpenTables>? more = null) => Deploy<Item>((release, items) =>
     {
+        more?.Invoke(release);
         Array.ForEach(unrelated, release.Lacks);
         release.Visits(
             (OldRate _) => items.Seek(), (job, key, item) => items.Set(key, item with { Cents = job.Cents }));
