@@ -30,8 +30,11 @@ internal sealed class JobRecords(TableTransaction tables)
     {
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
-        if (tables.Jobs.Count(one => one.Order is not null) >= TableLimits.RunningJobs)
-            throw tables.Fail(TooMany());
+
+        // Steps have as many places again, or the jobs that wait behind one could keep it from ever ending.
+        var most = TableLimits.RunningJobs * (tables.Stepping is null ? 1 : 2);
+        if (tables.Jobs.Count(one => one.Order is not null) >= most)
+            throw tables.Fail(TooMany(most));
         var last = tables.Rows.Between(TableHead.Meta, Prefix, KeyBytes.After(Prefix), true, tables.Rows.Changes)
             .Select(Record.Of).FirstOrDefault();
         var (index, count) = (shard?.Index ?? 0, shard?.Count ?? 1);
@@ -77,14 +80,16 @@ internal sealed class JobRecords(TableTransaction tables)
     public static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
 
     /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
-    private CommandFailedException TooMany()
+    private CommandFailedException TooMany(int most)
     {
-        var reason = $"{TableLimits.RunningJobs} jobs have not ended yet: see raft tables";
+        var reason = $"{most} jobs have not ended yet: see raft tables";
+        if (tables.Stepping is not { } own)
+            return TableFailure.NotNow(reason);
         var heads = tables.Jobs
             .Where(job => job.Kind == JobKind.Visit || job.Order?.Halt is JobHalt.None or JobHalt.Waits)
-            .DistinctBy(job => job.Lane);
-        return tables.Stepping is not { } own || heads.Any(job => job.Lane != own.Lane && !job.IsStuck)
-            ? TableFailure.NotNow(reason)
+            .DistinctBy(job => job.Lane).Where(job => job.Lane != own.Lane).ToList();
+        return heads.Exists(job => !job.IsStuck) ? TableFailure.NotNow(reason)
+            : heads is [var stuck, ..] ? CommandFailedException.TooLarge($"{reason}. The {stuck} holds them up")
             : CommandFailedException.TooLarge(
                 $"{reason}. Those of one type run in their order, so cancel this one, and let it start fewer, or of "
                 + "another type");

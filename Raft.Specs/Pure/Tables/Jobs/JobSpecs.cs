@@ -273,11 +273,25 @@ public sealed class JobSpecs : JobBench
     public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_fails_with_the_remedy()
     {
         DeployRaise((_, _, _) => Machine.Starts(new Raise(Below: 0)));
-        Load(_items, TableLimits.RunningJobs + 5, _ => new(0));
+        Load(_items, (2 * TableLimits.RunningJobs) + 5, _ => new(0));
         var job = Send(new Raise(Below: 1));
 
         Assert.Equal(RaftJobState.Failed, Finish(job).State);
         Assert.EndsWith("another type", Assert.Single(Engine.Symptoms).Detail);
+    }
+
+    [Fact]
+    public void A_job_can_start_another_although_commands_have_filled_the_list()
+    {
+        RaftTable<int, string> users = null!;
+        DeployRaise((_, key, _) => Machine.Removes(users, key), release => users = release.Has<int, string>("users"));
+        Load(_items, 1, _ => new(0));
+        Load(users, 1, _ => "");
+        var first = Send(new Raise(Below: 1));
+        Do(() => Enumerable.Range(1, TableLimits.RunningJobs - 1).ToList().ForEach(_ => Machine.Starts(new Raise(0))));
+
+        Assert.Equal((RaftJobState.Done, 1), Finish(first));
+        Assert.Empty(Keys(users.Seek));
     }
 
     [Fact]
