@@ -15,7 +15,7 @@ namespace Raft.Actors.Machines;
 internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed)
 {
     /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
-    public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, CatalogBinding binding)
+    public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
     {
         var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<Lacked>());
         foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
@@ -29,7 +29,7 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
                 else if (!isKnown && isGiven && !IsGone(part.PathIn(variant.Path)))
                 {
                     ignored ??= part.PathIn(variant.Path);
-                    if (given.ValueKind != JsonValueKind.Null && !binding.Schema.Forgoes(part.PathIn(variant.Path)))
+                    if (given.ValueKind != JsonValueKind.Null && !schema.Forgoes(part.PathIn(variant.Path)))
                         chosen ??= part.PathIn(variant.Path);
                 }
             }
@@ -37,9 +37,8 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
 
         return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
 
-        // A timer or a job cannot be sent again without a removed property, and no later leader will know that.
-        bool IsGone(string path) => request.Revision != StoredJson.Present
-            && (binding.Schema.Forgoes(path) || binding.Catalog.Removals.Paths.Contains(path));
+        // A timer or a job cannot be sent again without a property that this release has given up.
+        bool IsGone(string path) => request.Revision != StoredJson.Present && schema.Forgoes(path);
     }
 
     /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>
@@ -51,7 +50,7 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         TableScope scope, (RowChanges Rows, int Jobs) before, DeclaredMigrations migrations, CommandTrials trials)
     {
         var tables = scope.Tables;
-        CheckIgnored(tables, before.Rows);
+        CheckIgnored(scope, before);
         foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before.Rows) : [])
         {
             if (FormsOf(tables, migrations, table).Select(form => Replaced(form, old, row, trials))
@@ -59,17 +58,21 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
                 throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
         }
 
-        foreach (var job in tables.Jobs.Skip(before.Jobs).Where(one => one.Kind == JobKind.Visit))
+        // A job with the sender's own bytes checks each row, but is better refused than stopped halfway.
+        foreach (var isOwn in StartedJobs(scope, before.Jobs))
         {
-            if (Assumed.Find(one => PassesOn(scope, job.Order!, one, trials)) is { } passed)
+            if (Assumed.Find(one => !isOwn || one.Property.Default is not (null or "null")) is { } passed)
                 throw Refusal(tables, passed.Path, "the job that it starts could erase stored values");
         }
     }
 
     /// <summary>The part of that check which a leader that knows more would pass.</summary>
-    public void CheckIgnored(TableTransaction tables, RowChanges before)
+    public void CheckIgnored(TableScope scope, (RowChanges Rows, int Jobs) before)
     {
-        foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before))
+        var tables = scope.Tables;
+        if (Ignored is not null && StartedJobs(scope, before.Jobs).Contains(false))
+            throw tables.Fail(StoredJson.Unknown(Ignored));
+        foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before.Rows))
         {
             if (!table.Row.KnowsAll
                 && StoredJson.Project(table.Complete(TableRow.Of(old)), table.Row).Hidden is { } hidden)
@@ -93,20 +96,14 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
             : "Roll back until the job has ended, or cancel it"));
 
     /// <summary>
-    /// Whether a job gets the default of a property. A job with the sender's own bytes checks each of its rows, but it
-    /// is better refused than stopped halfway, unless the default is null.
+    /// For each job that the handler has started, whether it has the sender's bytes. Nothing tells what any other has
+    /// got from a property that one side lacks.
     /// </summary>
-    private static bool PassesOn(TableScope scope, JobOrder job, Lacked assumed, CommandTrials trials)
-    {
-        var (jobs, json) = (new JobRecords(scope.Tables), assumed.Property.Default ?? "null");
-        if (scope.Sent is var (_, sent) && jobs.CommandOf(job).Span.SequenceEqual(sent.Span))
-            return json != "null";
-        var record = scope.Tables.Rows.Find(JobRecords.KeyOf(job.Id))!;
-
-        // Only a run with another value that starts the same job shows that the job does not get the default.
-        var others = trials.Of(record, assumed, "", JsonElement.Parse(json)).OfType<Row>().ToList();
-        return others is [] || others.Exists(other => !other.Value.Span.SequenceEqual(record.Value.Span));
-    }
+    private static IEnumerable<bool> StartedJobs(TableScope scope, int before) =>
+        from job in scope.Tables.Jobs.Skip(before)
+        where job.Kind == JobKind.Visit
+        let command = new JobRecords(scope.Tables).CommandOf(job.Order!)
+        select scope.Sent is { } sent && command.Span.SequenceEqual(sent.Bytes.Span);
 
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;
 

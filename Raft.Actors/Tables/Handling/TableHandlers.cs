@@ -182,7 +182,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
         // But a timer with a value that this release would ignore can wait for a leader that knows it.
         if (cause == EntryCause.Timer)
-            foreign?.CheckIgnored(tables, before);
+            foreign?.CheckIgnored(scope, (before, jobs));
         if (cause == EntryCause.Client)
         {
             foreign?.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, Again));
@@ -233,7 +233,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             : Compare(tables, message, tables.Binding[kind, message.Name]);
 
     private static ForeignCommand? Compare(TableTransaction tables, StoredMessage message, ShapePair shapes) =>
-        Readable(tables, () => ForeignCommand.Of(message, shapes, tables.Binding));
+        Readable(tables, () => ForeignCommand.Of(message, shapes, tables.Binding.Schema));
 
     private static T Readable<T>(TableTransaction tables, Func<T> read)
     {

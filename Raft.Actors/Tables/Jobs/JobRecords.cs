@@ -77,7 +77,7 @@ internal sealed class JobRecords(TableTransaction tables)
 
     public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Value.Command;
 
-    public static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
+    private static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
 
     /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
     private CommandFailedException TooMany(int most)

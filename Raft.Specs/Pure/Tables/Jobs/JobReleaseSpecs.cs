@@ -22,12 +22,8 @@ public sealed class JobReleaseSpecs : JobBench
     }
 
     [Fact]
-    public void Nor_can_it_through_another_command_unless_the_job_does_not_get_the_default()
-    {
+    public void Nor_can_it_through_another_command_whatever_that_passes_on() =>
         Assert.Contains("the job that it starts could erase", NeedsUpgrade(() => Send(new OldAsk(7))));
-
-        Assert.Equal((RaftJobState.Done, 6), Finish(Send(new OldAsk(-7))));
-    }
 
     [Fact]
     public void A_timer_of_either_release_starts_a_job_that_waits_instead_of_losing_a_value()
@@ -77,21 +73,36 @@ public sealed class JobReleaseSpecs : JobBench
     }
 
     [Fact]
-    public void So_does_its_job_and_neither_needs_the_lines_once_the_removal_is_stored()
+    public void So_does_its_job()
     {
-        Do(() => Machine.Later(new NewPrice(7, "EUR"), name: "price"));
-        Do(() => Machine.Later(new Rate(8, "EUR"), name: "rate"));
-        DeployOld(["items.Currency", "command:price.Currency", "command:rate.Currency"]);
-        FinishChores();
+        Do(() => Machine.Later(new Rate(8, "EUR")));
+        DeployOld(["items.Currency", "command:rate.Currency"]);
 
-        // Another table makes it a new release, and no rollback.
-        DeployOld([], release => release.Has<int, int>("later"));
-        Tick();
         Tick();
         FinishChores();
 
-        Assert.Equal(0, Pending.TimerCount);
         Assert.Empty(Engine.Symptoms);
+    }
+
+    [Fact]
+    public void A_hotfix_of_the_old_release_has_given_nothing_up_so_a_job_waits_for_it_too()
+    {
+        var job = Send(new Rate(8, "EUR"));
+
+        DeployOld([], release => release.Has<int, int>("hotfix"));
+
+        Assert.Equal((RaftJobState.Waiting, 0), Finish(job));
+    }
+
+    [Fact]
+    public void A_timer_that_starts_a_job_waits_for_a_leader_that_knows_all_its_properties()
+    {
+        Do(() => Machine.Later(new NewAsk(7, "EUR")));
+
+        DeployOld();
+
+        Assert.Contains("ask-for-rate.Currency", Assert.Throws<CommandFailedException>(Tick).Message);
+        Assert.Equal(1, Pending.TimerCount);
     }
 
     [Theory]
@@ -194,7 +205,7 @@ public sealed class JobReleaseSpecs : JobBench
         release.Visits(
             (Rate _) => items.Seek(),
             (job, key, item) => items.Set(key, item with { Cents = job.Cents, Currency = job.Currency }));
-        release.On((NewAsk ask) => release.Starts(new Rate(ask.Cents, ask.Cents < 0 ? "JPY" : ask.Currency)));
+        release.On((NewAsk ask) => release.Starts(new Rate(ask.Cents, ask.Currency == "USD" ? "USD" : "EUR")));
         release.Does((NewPrice price) => items.Set(1, new(price.Cents, price.Currency)));
     });
 
