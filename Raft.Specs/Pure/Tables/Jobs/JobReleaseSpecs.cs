@@ -6,6 +6,7 @@ namespace Raft.Specs.Pure.Tables.Jobs;
 public sealed class JobReleaseSpecs : JobBench
 {
     private RaftTable<int, Priced> _items = null!;
+    private RaftTable<int, Item> _oldItems = null!;
 
     public JobReleaseSpecs()
     {
@@ -82,6 +83,7 @@ public sealed class JobReleaseSpecs : JobBench
         FinishChores();
 
         Assert.Empty(Engine.Symptoms);
+        Assert.Equal([8], Read(() => _oldItems.Seek().Select(item => item.Value.Cents).Distinct().ToList()));
     }
 
     [Fact]
@@ -192,6 +194,7 @@ public sealed class JobReleaseSpecs : JobBench
 
     private void DeployOld(string[] unrelated, Action<OpenTables>? more = null) => Deploy<Item>((release, items) =>
     {
+        _oldItems = items;
         more?.Invoke(release);
         Array.ForEach(unrelated, release.Lacks);
         release.Visits(

@@ -281,6 +281,26 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
+    public void A_job_that_finds_no_room_names_the_failed_one_in_its_way_and_goes_on_after_the_fix()
+    {
+        var isBroken = true;
+        DeployRaise(
+            (_, key, _) => Machine.Starts(new Audit(key)),
+            release => release.Visits(
+                (Audit _) => _items.Seek(item => item.Rank).Before(1),
+                (_, key, _) => _items.Set(key, isBroken ? throw new FormatException() : new(1))));
+        Load(_items, (2 * TableLimits.RunningJobs) + 5, _ => new(1));
+        Load(_items, 1, _ => new(0));
+        var job = Send(new Raise(Below: 2));
+
+        Assert.Equal(RaftJobState.Failed, Finish(job).State);
+        Assert.Matches("audit.* holds them up", string.Join('\n', Engine.Symptoms.Select(one => one.Detail)));
+        isBroken = false;
+
+        Assert.Equal(RaftJobState.Done, Finish(job).State);
+    }
+
+    [Fact]
     public void A_job_can_start_another_although_commands_have_filled_the_list()
     {
         RaftTable<int, string> users = null!;
@@ -329,4 +349,7 @@ public sealed class JobSpecs : JobBench
 
     [RaftType("raise")]
     private sealed record Raise(int Below) : IRaftJob;
+
+    [RaftType("audit")]
+    private sealed record Audit(int Key) : IRaftJob;
 }

@@ -19,6 +19,13 @@ public sealed class PassedOnValueSpecs : JobBench
         Assert.Contains("the job that it starts could erase", NeedsUpgrade(() => Send(new OldAsk())));
 
     [Fact]
+    public void It_can_send_a_job_itself_if_the_property_that_it_lacks_defaults_to_null()
+    {
+        Assert.Equal((RaftJobState.Done, 1), Finish(Send(new OldDiscount(7))));
+        Assert.Equal(new(7, "Ada"), Read(() => _items[1]));
+    }
+
+    [Fact]
     public void A_timer_whose_null_would_clear_a_value_waits_for_a_release_that_knows_it()
     {
         Do(() => Machine.Later(new Release(7, Holder: null)));
@@ -31,6 +38,7 @@ public sealed class PassedOnValueSpecs : JobBench
 
     private void DeployOld() => Deploy<Item>((release, items) =>
     {
+        release.Visits((OldDiscount _) => items.Seek(), (job, key, _) => items.Set(key, new(job.Cents)));
         release.On((OldAsk _) => false);
         release.Does((OldRelease one) => items.Set(1, items[1] with { Cents = one.Cents }));
     });
@@ -38,6 +46,8 @@ public sealed class PassedOnValueSpecs : JobBench
     private void DeployNew() => _items = Deploy<Held>((release, items) =>
     {
         release.Visits((Assign _) => items.Seek(), (job, key, item) => items.Set(key, item with { Holder = job.To }));
+        release.Visits(
+            (Discount _) => items.Seek(), (job, key, item) => items.Set(key, item with { Cents = job.Cents }));
         release.On((NewAsk ask) => ask.To == "nobody" && release.Starts(new Assign(ask.To)).Id > 0);
         release.Does((Release one) => items.Set(1, new(one.Cents, one.Holder)));
     });
@@ -45,6 +55,12 @@ public sealed class PassedOnValueSpecs : JobBench
     private sealed record Item(int Cents);
 
     private sealed record Held(int Cents, string? Holder = null);
+
+    [RaftType("discount")]
+    private sealed record OldDiscount(int Cents) : IRaftJob;
+
+    [RaftType("discount")]
+    private sealed record Discount(int Cents, string? Reason = null) : IRaftJob;
 
     [RaftType("assign")]
     private sealed record Assign(string To) : IRaftJob;
