@@ -147,6 +147,13 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected void FirstDefault(string path, object? value) => _release.AddFirstDefault(path, value);
 
     /// <summary>
+    /// Says that clients, timers and jobs from before a property of a command mean its first default, even where that
+    /// replaces a stored value. Without this line, such a client is refused, and such a timer or job waits.
+    /// </summary>
+    /// <param name="path">Such as <c>command:expire.Reason</c>.</param>
+    protected void AcceptDefault(string path) => _release.AcceptDefault(path);
+
+    /// <summary>
     /// Changes the record of a table's rows, in one release and without a pause. Handlers see only the new record.
     /// Until you activate the version, rows are stored as the old one, so you can roll back. The activation converts
     /// and checks them in the background, and switches only if none has failed.

@@ -40,6 +40,9 @@ internal sealed record TableSchema(
     /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
     public FirstDefaults FirstDefaults { get; init; } = FirstDefaults.None;
 
+    /// <summary>The properties of commands whose default counts as chosen. They are not sent.</summary>
+    public ImmutableArray<string> AcceptedDefaults { get; init; } = [];
+
     /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>
     public Shape DeclaredRoot => FirstDefaults.AppliedTo(Root);
 

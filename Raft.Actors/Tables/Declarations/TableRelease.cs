@@ -14,7 +14,7 @@ internal sealed class TableRelease(Handlers handlers)
     private const int MaxNameLength = 64, MaxOnceHours = 10 * 366 * 24;
 
     private readonly List<TableAccess> _tables = [], _formers = [];
-    private readonly List<string> _unrelated = [], _revived = [];
+    private readonly List<string> _unrelated = [], _revived = [], _acceptedDefaults = [];
     private readonly List<TableStep> _steps = [];
     private readonly Dictionary<string, object?> _firstDefaults = [];
 
@@ -98,6 +98,13 @@ internal sealed class TableRelease(Handlers handlers)
         _revived.Add(path);
     }
 
+    public void AcceptDefault(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        handlers.CheckIsOpen();
+        _acceptedDefaults.Add(path);
+    }
+
     public void AddFirstDefault(string path, object? value)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -177,6 +184,15 @@ internal sealed class TableRelease(Handlers handlers)
             !unused.Any(),
             $"This release has no {unused.FirstOrDefault()}, so delete its line Revive. A later release that uses the "
             + "name again would else get the old values.");
+        var unknown = _acceptedDefaults.Except(
+            from one in schema.Root.WithPaths()
+            where one.Shape.Default is not null
+            where one.Path.StartsWith(TableSchema.NameOf(MessageKind.Command, ""), StringComparison.Ordinal)
+            select one.Path);
+        Require(
+            !unknown.Any(),
+            $"AcceptDefault(\"{unknown.FirstOrDefault()}\") names no property of a command that has a default. Write "
+            + "it as in command:place.Currency, or delete the line.");
         return schema;
 
         TableSchema Stage(TableSchema? earlier, int begins)
@@ -197,6 +213,7 @@ internal sealed class TableRelease(Handlers handlers)
                 steps)
             {
                 Revived = [.. _revived],
+                AcceptedDefaults = [.. _acceptedDefaults],
                 Sequences = [.. _tables.Where(table => table.Sequence is not null).Select(table => table.Name)],
                 Ids = [.. OnceKeys.Values.Select(one => one.Ids)],
                 Replies = replies,

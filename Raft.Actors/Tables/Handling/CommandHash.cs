@@ -23,7 +23,8 @@ internal static class CommandHash
         var json = command.Json;
         try
         {
-            json = StoredJson.AsOf(StoredJson.Complete(json, stored, command.Revision), stored, revision);
+            json = StoredJson.WithoutDefaults(
+                StoredJson.Complete(json, stored, command.Revision), stored, part => part.Since > revision);
         }
         catch (CommandFailedException)
         {

@@ -10,13 +10,14 @@ namespace Raft.Actors.Machines;
 /// <param name="tables">The transaction, after the real run.</param>
 /// <param name="before">Its changes before that run.</param>
 /// <param name="command">The command.</param>
-/// <param name="run">Runs the handler of a command in a transaction.</param>
+/// <param name="run">Runs the handler of a command in a transaction, and returns its timers and jobs.</param>
 internal sealed class CommandTrials(
-    TableTransaction tables, RowChanges before, StoredMessage command, Action<TableTransaction, StoredMessage> run)
+    TableTransaction tables, RowChanges before, StoredMessage command,
+    Func<TableTransaction, StoredMessage, List<StoredMessage>> run)
 {
     private const int MostRuns = 3;
 
-    private readonly Dictionary<(string Lacked, string Stored), List<RowChanges>> _known = [];
+    private readonly Dictionary<(string Lacked, string Stored), List<Trial>> _known = [];
 
     /// <summary>What a row becomes in each run that succeeds; null where it is missing then.</summary>
     /// <param name="row">The row.</param>
@@ -26,12 +27,18 @@ internal sealed class CommandTrials(
     public IEnumerable<Row?> Of(Row row, ForeignCommand.Lacked lacked, string path, JsonElement lost)
     {
         if (!_known.TryGetValue((lacked.Path, path), out var runs))
-            _known[(lacked.Path, path)] = runs =
-                [.. Variants(lacked.Property, lost).Select(Run).OfType<RowChanges>().Take(MostRuns)];
-        return runs.Select(changes => tables.Rows.Find(row, changes));
+            _known[(lacked.Path, path)] = runs = [.. RunAll(lacked.Property, [lost.GetRawText()])];
+        return runs.Select(one => tables.Rows.Find(row, one.Changes));
     }
 
-    private IEnumerable<StoredMessage> Variants(Shape property, JsonElement lost)
+    /// <summary>The commands of the timers and jobs in each run that succeeds.</summary>
+    public IEnumerable<List<StoredMessage>> Started(ForeignCommand.Lacked lacked) =>
+        RunAll(lacked.Property, []).Select(one => one.Started);
+
+    private IEnumerable<Trial> RunAll(Shape property, string[] first) =>
+        Variants(property, first).Select(Run).OfType<Trial>().Take(MostRuns);
+
+    private IEnumerable<StoredMessage> Variants(Shape property, string[] first)
     {
         var shapes = tables.Binding[MessageKind.Command, command.Name];
         var whole = StoredJson.Parse(StoredJson.Complete(command.Json, shapes.Stored, command.Revision));
@@ -39,20 +46,19 @@ internal sealed class CommandTrials(
             .Where(one => ReferenceEquals(one.Place.VariantOf(one.Value).Stored.Find(property.Name), property))
             .Select(one => one.Value.GetProperty(property.Name)).ToList();
         return values.Take(1)
-            .SelectMany(value => OtherValues.For(value, property).Prepend(lost.GetRawText())
-                .Except([value.GetRawText()]))
+            .SelectMany(value => first.Concat(OtherValues.For(value, property)).Except([value.GetRawText()]))
             .Select(other => new StoredMessage(command.Name, OtherValues.Replace(whole, values, other)));
     }
 
-    private RowChanges? Run(StoredMessage variant)
+    private Trial? Run(StoredMessage variant)
     {
         (var after, tables.Rows.Changes) = (tables.Rows.Changes, before.Copy());
         try
         {
             var aside = tables.Aside(tables.MaxResultBytes);
-            run(aside, variant);
+            var started = run(aside, variant);
             aside.ThrowIfFailed();
-            return tables.Rows.Changes;
+            return new(tables.Rows.Changes, started);
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {
@@ -64,4 +70,6 @@ internal sealed class CommandTrials(
             tables.Rows.Changes = after;
         }
     }
+
+    private sealed record Trial(RowChanges Changes, List<StoredMessage> Started);
 }

@@ -6,73 +6,78 @@ namespace Raft.Actors.Machines;
 /// <summary>
 /// A request whose sender has other properties than this release. What only the sender has must be null, because any
 /// other value may be chosen. What only this release has gets its default, which must not replace a stored value.
+/// The same holds for the command of a timer or a job, whose sender is the release that has started it.
 /// </summary>
 /// <param name="Chosen">A property with a value that this release would ignore, or null.</param>
 /// <param name="Ignored">
 /// Another one that it lacks, whose null or default may be meant to replace a value; or null.
 /// </param>
-/// <param name="Assumed">The properties that the sender lacks.</param>
-internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed)
+/// <param name="Assumed">The properties that the sender lacks, and whose default the release has not accepted.</param>
+/// <param name="IsStored">Whether it belongs to a timer or a job, so that nobody can send it again.</param>
+internal sealed record ForeignCommand(
+    string? Chosen, string? Ignored, List<ForeignCommand.Lacked> Assumed, bool IsStored)
 {
     /// <summary>Looks at a request that this release can read. Returns null if neither side lacks anything.</summary>
     public static ForeignCommand? Of(StoredMessage request, ShapePair shapes, TableSchema schema)
     {
         var (chosen, ignored, assumed) = (default(string), default(string), new HashSet<Lacked>());
+        var isStored = request.Revision != StoredJson.Present;
         foreach (var (value, _, variant) in RecordsIn(StoredJson.Parse(request.Json), shapes))
         {
             foreach (var part in variant.Properties)
             {
                 var isGiven = value.TryGetProperty(part.Name, out var given) && part.Since <= request.Revision;
                 var isKnown = variant.Own!.Find(part.Name) is not null;
-                if (isKnown && !isGiven)
-                    assumed.Add(new(part, part.PathIn(variant.Path), AddedAt(part, variant) ?? long.MaxValue));
-                else if (!isKnown && isGiven && !IsGone(part.PathIn(variant.Path)))
+                if (isKnown == isGiven)
+                    continue;
+                var path = part.PathIn(variant.Path);
+                if (isKnown && !schema.AcceptedDefaults.Contains(path))
+                    assumed.Add(new(part, path, AddedAt(part, variant) ?? long.MaxValue));
+                else if (isGiven && !(isStored && schema.Forgoes(path)))
                 {
-                    ignored ??= part.PathIn(variant.Path);
-                    if (given.ValueKind != JsonValueKind.Null && !schema.Forgoes(part.PathIn(variant.Path)))
-                        chosen ??= part.PathIn(variant.Path);
+                    ignored ??= path;
+                    if (given.ValueKind != JsonValueKind.Null && !schema.Forgoes(path))
+                        chosen ??= path;
                 }
             }
         }
 
-        return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed]);
-
-        // A timer or a job cannot be sent again without a property that this release has given up.
-        bool IsGone(string path) => request.Revision != StoredJson.Present && schema.Forgoes(path);
+        return ignored is null && assumed.Count == 0 ? null : new(chosen, ignored, [.. assumed], isStored);
     }
 
     /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>
-    /// <param name="scope">The handler.</param>
-    /// <param name="before">The changes of its transaction, and the number of jobs, before it.</param>
+    /// <param name="tables">The transaction.</param>
+    /// <param name="before">Its changes before the handler.</param>
+    /// <param name="started">The timers and jobs of the handler.</param>
     /// <param name="migrations">Those of the leader's release.</param>
     /// <param name="trials">Runs the handler again.</param>
     public void Check(
-        TableScope scope, (RowChanges Rows, int Jobs) before, DeclaredMigrations migrations, CommandTrials trials)
+        TableTransaction tables, RowChanges before, StartedWork started, DeclaredMigrations migrations,
+        CommandTrials trials)
     {
-        var tables = scope.Tables;
-        CheckIgnored(scope, before);
-        foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before.Rows) : [])
+        CheckIgnored(tables, before, started);
+        foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before) : [])
         {
             if (FormsOf(tables, migrations, table).Select(form => Replaced(form, old, row, trials))
                     .FirstOrDefault(one => one is not null) is var (assumed, erased))
                 throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
         }
 
-        // A job with the sender's own bytes checks each row, but is better refused than stopped halfway.
-        foreach (var isOwn in StartedJobs(scope, before.Jobs))
-        {
-            if (Assumed.Find(one => !isOwn || one.Property.Default is not (null or "null")) is { } passed)
-                throw Refusal(tables, passed.Path, "the job that it starts could erase stored values");
-        }
+        if (Assumed.Find(one => (!IsStored && MayHalt(one)) || started.PassesOn(one, trials)) is { } passed)
+            throw Refusal(
+                tables, passed.Path,
+                $"the {(started.HasJob ? "job" : "timer")} that it starts could erase stored values");
+
+        // A client can send its command again, which is better than a timer or a job that has to wait later.
+        bool MayHalt(Lacked one) => started.HasOtherJob || (started.LeavesOut(one) && one.Property.Default != "null");
     }
 
     /// <summary>The part of that check which a leader that knows more would pass.</summary>
-    public void CheckIgnored(TableScope scope, (RowChanges Rows, int Jobs) before)
+    private void CheckIgnored(TableTransaction tables, RowChanges before, StartedWork started)
     {
-        var tables = scope.Tables;
-        if (Ignored is not null && StartedJobs(scope, before.Jobs).Contains(false))
+        if (Ignored is not null && started.HasJob)
             throw tables.Fail(StoredJson.Unknown(Ignored));
-        foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before.Rows))
+        foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before))
         {
             if (!table.Row.KnowsAll
                 && StoredJson.Project(table.Complete(TableRow.Of(old)), table.Row).Hidden is { } hidden)
@@ -89,21 +94,6 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
         let old = tables.Rows.Find(row, before)
         where old is not null
         select (tables.Binding.TableOf(row)!, old, row);
-
-    private static CommandFailedException Refusal(TableTransaction tables, string assumed, string harm) =>
-        tables.RefuseOnAllNodes($"the sender's release does not know {assumed}, so {harm}. " + (tables.Stepping is null
-            ? "Send it from a process whose release has that property"
-            : "Roll back until the job has ended, or cancel it"));
-
-    /// <summary>
-    /// For each job that the handler has started, whether it has the sender's bytes. Nothing tells what any other has
-    /// got from a property that one side lacks.
-    /// </summary>
-    private static IEnumerable<bool> StartedJobs(TableScope scope, int before) =>
-        from job in scope.Tables.Jobs.Skip(before)
-        where job.Kind == JobKind.Visit
-        let command = new JobRecords(scope.Tables).CommandOf(job.Order!)
-        select scope.Sent is { } sent && command.Span.SequenceEqual(sent.Bytes.Span);
 
     private static long? AddedAt(Shape part, ShapePlace record) => part.Since > record.Stored.Since ? part.Since : null;
 
@@ -155,6 +145,13 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
             converter.NewForm(tables, row) is { } json ? ValuesIn(json, new(shape with { Name = name }, shape)) : null;
     }
 
+    private CommandFailedException Refusal(TableTransaction tables, string assumed, string harm) =>
+        tables.RefuseOnAllNodes($"the sender's release does not know {assumed}, so {harm}. "
+            + (IsStored
+                ? "Deploy a release whose handler avoids that"
+                : "Send it from a process whose release has that property")
+            + $", or if the default is right for older senders, add AcceptDefault(\"{assumed}\") to the constructor");
+
     /// <summary>The paths of an assumed property, and of a stored value that has changed because of it.</summary>
     private (string Assumed, string Stored)? Replaced(
         Func<Row, ILookup<string, StoredValue>?> valuesOf, Row old, Row next, CommandTrials trials)
@@ -163,8 +160,12 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
             return null;
         foreach (var has in all)
         {
-            if (OnlyIn(had[has.Key], has) is [_, ..] lost && OnlyIn(has, had[has.Key]) is var gained
-                && Assumed.Find(one => Replaces(one, lost, gained, has)) is { } cause)
+            // A timer or a job may fill in what nobody has set, because that is what a new property is often for.
+            var lost = OnlyIn(had[has.Key], has);
+            if (lost.TrueForAll(one => IsStored && one.IsUnset))
+                continue;
+            var gained = OnlyIn(has, had[has.Key]);
+            if (Assumed.Find(one => Replaces(one, lost, gained, has)) is { } cause)
                 return (cause.Path, has.Key);
         }
 
@@ -197,5 +198,9 @@ internal sealed record ForeignCommand(string? Chosen, string? Ignored, List<Fore
     private sealed record StoredValue(JsonElement Json, Shape Property, ShapePlace Record)
     {
         public bool IsDefault => StoredJson.IsDefault(Json, Record, Property);
+
+        /// <summary>Whether it is null, or what the rows from before its property have.</summary>
+        public bool IsUnset =>
+            Json.ValueKind == JsonValueKind.Null || (IsDefault && AddedAt(Property, Record) is not null);
     }
 }

@@ -124,10 +124,10 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             return new(command, step => step(tables, command));
         return foreign.Chosen is { } chosen ? throw StoredJson.Unknown(chosen) : new(command, step =>
         {
-            var (work, before, jobs) = (scope.PendingWork, tables.Rows.Changes.Copy(), tables.Jobs.Length);
+            var check = Watch(scope, tables.Rows.Changes.Copy(), foreign, (message, command), step);
             step(tables, command);
             tables.ThrowIfFailed();
-            foreign.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, step));
+            check();
         });
     }
 
@@ -136,7 +136,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (Current is not { } tables)
             return written;
         tables.Writes(release.ShapeOf(message.GetType()), tables.HasMetUnknown ? HiddenMark.NoneIn(message) : null);
-        return (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write();
+        var stored = StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision };
+        var onStart = message is IAnyRaftCommand ? (HandlerScope.Find(Handlers) as TableScope)?.OnStart : null;
+        return (onStart?.Invoke(message, stored) ?? stored).Write();
     }
 
     // The code that the node calls outside of requests sees no tables.
@@ -166,12 +168,14 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (cause == EntryCause.Timer)
             tables.Inherits(ValueFaults.In(release.Format, command, handler.Type, message.Json.Span));
         var foreign = Foreign(tables, MessageKind.Command, message, own);
-        if (cause == EntryCause.Client && foreign?.Chosen is { } chosen)
+
+        // Nobody could send the result of an effect again, and it cannot wait as a timer does.
+        var isChecked = cause is EntryCause.Client or EntryCause.Timer;
+        if (isChecked && foreign?.Chosen is { } chosen)
             throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
-        var (work, jobs) = (scope.PendingWork, tables.Jobs.Length);
-        scope.Sent = foreign is null ? null : (command, AsStored(tables, message));
+        var check = isChecked && foreign is not null ? Watch(scope, before, foreign, (message, command), Again) : null;
         tables.CommandName = message.Name;
         tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -179,13 +183,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (scope.Missing is { } caught)
             throw caught;
         tables.CheckReferences();
-        // Nobody could send a timer or the result of an effect again from another release, or gets its reply.
-        // But a timer with a value that this release would ignore can wait for a leader that knows it.
-        if (cause == EntryCause.Timer)
-            foreign?.CheckIgnored(scope, (before, jobs));
+        check?.Invoke();
         if (cause == EntryCause.Client)
         {
-            foreign?.Check(scope, (before, jobs), release.Migrations, TrialsOf(scope, work, before, message, Again));
             CallerShapes.Check(tables, caller, own);
             // A sender with version 0.8.0 may expect the hidden value in any record of the reply.
             if (message.SenderHash == 0 && tables.HasMetHidden
@@ -204,18 +204,33 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         }
     }
 
-    private static ReadOnlyMemory<byte> AsStored(TableTransaction tables, StoredMessage message) =>
-        (message with { Revision = Math.Min(message.Revision, tables.Catalog.Revision) }).Write();
+    /// <summary>Call it before a handler. It returns the check for afterwards.</summary>
+    private Action Watch(
+        TableScope scope, RowChanges before, ForeignCommand foreign, (StoredMessage Stored, object Value) command,
+        Action<TableTransaction, object> run)
+    {
+        var (work, started) = (scope.PendingWork, new StartedWork(scope.Tables, command.Value, foreign.Assumed));
+        scope.OnStart = started.Add;
+        return () => foreign.Check(
+            scope.Tables, before, started, release.Migrations, new(scope.Tables, before, command.Stored, Try));
 
-    private CommandTrials TrialsOf(
-        TableScope scope, PendingWork work, RowChanges before, StoredMessage command,
-        Action<TableTransaction, object> run) =>
-        new(scope.Tables, before, command, (tables, variant) =>
+        List<StoredMessage> Try(TableTransaction tables, StoredMessage variant)
         {
-            using var own =
-                new TableScope(Handlers, tables, work, scope.Context) { Stamp = scope.Stamp, Leader = scope.Leader };
+            List<StoredMessage> commands = [];
+            using var own = new TableScope(Handlers, tables, work, scope.Context)
+            {
+                Stamp = scope.Stamp,
+                Leader = scope.Leader,
+                OnStart = (_, one) =>
+                {
+                    commands.Add(one);
+                    return one;
+                },
+            };
             run(tables, Read(tables.Binding, MessageKind.Command, variant, Handlers.OfCommand(variant.Name)!.Type));
-        });
+            return commands;
+        }
+    }
 
     // A name without a handler could be anything, and would become a series of the metric.
     private void Ran(ReadOnlyMemory<byte> request, double usedShare)

@@ -67,9 +67,9 @@ internal sealed record LoggedCommand(
             .FirstOrDefault(order => order!.Command == Name)
         : null;
 
-    public IEnumerable<JobOrder> StartedJobs => OrdersOnlyIn(Jobs.After, Jobs.Before);
+    public IEnumerable<JobOrder> StartedJobs => OrdersIn(hasEnded: false);
 
-    public IEnumerable<JobOrder> EndedJobs => OrdersOnlyIn(Jobs.Before, Jobs.After);
+    public IEnumerable<JobOrder> EndedJobs => OrdersIn(hasEnded: true);
 
     /// <summary>The names of the rows that it has removed although they did not exist.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> MissedRemovals =>
@@ -102,10 +102,10 @@ internal sealed record LoggedCommand(
     private static List<TableJob> JobsIn(Row? row) =>
         row is { IsDeleted: false } ? [.. TableJob.ReadAll(row.Value).Where(job => job.Order is not null)] : [];
 
-    private static IEnumerable<JobOrder> OrdersOnlyIn(List<TableJob> some, List<TableJob> others) =>
-        some.Select(job => job.Order!).ExceptBy(others.Select(job => job.Order!.Id), order => order.Id);
-
     private static TableRow? RowOf(Row? row) => row is { IsDeleted: false } ? TableRow.Of(row) : null;
+
+    private IEnumerable<JobOrder> OrdersIn(bool hasEnded) =>
+        Result.Rows.Select(JobRecord.Of).Where(job => job?.HasEnded == hasEnded).Select(job => job!.Order);
 
     private bool IsSame(LoggedRow row) => After.JsonOf(row.Name, row.Before) is { } before
         && After.JsonOf(row.Name, row.After) is { } after && before.Span.SequenceEqual(after.Span);

@@ -4,15 +4,27 @@ using Raft.Actors.Storage.State;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// Begins and ends the jobs of an application. A running one is a <see cref="TableJob"/> like any background work. Each
-/// also has a row of its own, which holds its command while it runs, and its outcome afterwards.
+/// Begins and ends the jobs of an application. Each has a <see cref="JobRecord"/>. Until its turn comes it is in a
+/// <see cref="JobQueue"/>, and from then on it is a <see cref="TableJob"/> like any background work.
 /// </summary>
 internal sealed class JobRecords(TableTransaction tables)
 {
     /// <summary>Ids from here on are those of no table and no index.</summary>
     private const long FirstIdOfMarks = 1L << 62;
 
-    private static readonly byte[] Prefix = [(byte)MetaKind.Job];
+    private static readonly Row TotalsKey = MetaRows.Key(MetaKind.JobTotals);
+
+    /// <summary>The id of the last job, and the number of those that have ended.</summary>
+    private (long LastId, long Ended) Totals
+    {
+        get
+        {
+            var from = new CompactReader(tables.Rows.Find(TotalsKey)?.Value ?? default);
+            return (from.Number(), from.Number());
+        }
+
+        set => tables.Rows.Put(TotalsKey.With(new CompactWriter().Number(value.LastId).Number(value.Ended).Written));
+    }
 
     /// <summary>The prefix of the entries that name the rows which a job's own steps have added ahead of it.</summary>
     public static byte[] MarksOf(JobOrder order) => KeyBytes.PrefixOf(FirstIdOfMarks | order.Id);
@@ -30,87 +42,88 @@ internal sealed class JobRecords(TableTransaction tables)
     {
         if (!tables.HasSafeDefaults)
             throw tables.Fail(TableFailure.NotNow("a job needs RaftAkka 0.9.0 on all members"));
-
-        // Steps have as many places again, or the jobs that wait behind one could keep it from ever ending.
-        var most = TableLimits.RunningJobs * (tables.Stepping is null ? 1 : 2);
-        if (tables.Jobs.Count(one => one.Order is not null) >= most)
-            throw tables.Fail(TooMany(most));
-        var last = tables.Rows.Between(TableHead.Meta, Prefix, KeyBytes.After(Prefix), true, tables.Rows.Changes)
-            .Select(Record.Of).FirstOrDefault();
-        var (index, count) = (shard?.Index ?? 0, shard?.Count ?? 1);
-        var least = Math.Max(position, last.Id + 1);
+        var (index, count, totals) = (shard?.Index ?? 0, shard?.Count ?? 1, Totals);
+        var least = Math.Max(position, totals.LastId + 1);
         var id = least + ((index + count - (least % count)) % count);
         job = job with { Order = new(id, name, tables.CommandName) };
-        Put(new(id, last.Ordinal + 1, RaftJobState.Running, 0, command));
-        tables.SetJobs([.. tables.Jobs, job]);
+        Totals = (id, totals.Ended);
+        tables.Rows.Put(new JobRecord(job, RaftJobState.Running, command).ToRow());
 
-        // Each start forgets more than one, so those that ran for long go too.
-        var forgotten = tables.Rows.WithPrefix(TableHead.Meta, Prefix)
-            .TakeWhile(row => Record.Of(row).Ordinal <= last.Ordinal - TableLimits.RememberedJobs)
-            .Where(row => Record.Of(row).State != RaftJobState.Running).Take(2);
-        forgotten.ToList().ForEach(tables.Rows.Delete);
+        // Two jobs of one type could overwrite each other's rows. Removals cannot, so they pass one that has failed.
+        var places = job.Kind == JobKind.Remove ? TableLimits.RunningRemovals : 1;
+        if (tables.Jobs.Count(one => one.Lane == job.Lane) < places)
+            tables.SetJobs([.. tables.Jobs, job]);
+        else
+            Enqueue(job);
         tables.CheckSize();
         return job;
     }
 
-    /// <summary>Ends a job, and has its marks erased.</summary>
+    /// <summary>Ends a running job, has its marks erased, and gives its place to the next.</summary>
     public RaftJob End(TableJob job, RaftJobState state)
     {
-        var order = job.Order!;
-        Put(Find(order.Id)!.Value with { State = state, RowsDone = job.RowsDone, Command = default });
+        var (order, queue) = (job.Order!, new JobQueue(tables.Rows, job));
         tables.SetJob(job, tables.Rows.WithPrefix(TableHead.Entries, MarksOf(order)).Any()
             ? new(JobKind.EraseIndex, FirstIdOfMarks | order.Id, $"the notes of job {order.Id}")
             : null);
-        return new(order.Id, state, job.RowsDone);
+        if (queue.First is { } id)
+        {
+            var next = Find(id)!.Job;
+            queue.Remove(next);
+            tables.SetJobs([.. tables.Jobs, next]);
+        }
+
+        return Remember(job, state);
     }
 
-    /// <summary>Returns the state afterwards. A job that has ended stays as it is.</summary>
+    /// <summary>Ends a job that may still wait for its turn. One that has ended stays as it is.</summary>
+    /// <returns>The state afterwards.</returns>
     /// <exception cref="CommandFailedException">There is no such job.</exception>
-    public RaftJob Cancel(long id) => Running(id) is { } job
-        ? End(job, RaftJobState.Cancelled)
-        : StateOf(id) ?? throw new CommandFailedException($"there is no job {id}");
+    public RaftJob End(long id, RaftJobState state)
+    {
+        if (Running(id) is { } job)
+            return End(job, state);
+        var record = Find(id) ?? throw new CommandFailedException($"there is no job {id}");
+        if (record.HasEnded)
+            return StateOf(id)!;
+        new JobQueue(tables.Rows, record.Job).Remove(record.Job);
+        return Remember(record.Job, state);
+    }
 
     /// <summary>Null for a job that is unknown, or that has ended long ago.</summary>
     public RaftJob? StateOf(long id) => Running(id) is { } job ? job.Shown
-        : Find(id) is { } ended ? new(id, ended.State, ended.RowsDone)
+        : Find(id) is { } record ? new(id, record.State, record.Job.RowsDone)
         : null;
 
-    public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Value.Command;
+    public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Command;
 
-    private static Row KeyOf(long id) => MetaRows.Key(MetaKind.Job, 0, new CompactWriter().Integer(id).Written.Span);
-
-    /// <summary>A job that waited for room while no other can make any would wait for ever, and unnoticed.</summary>
-    private CommandFailedException TooMany(int most)
+    private void Enqueue(TableJob job)
     {
-        var reason = $"{most} jobs have not ended yet: see raft tables";
-        if (tables.Stepping is not { } own)
-            return TableFailure.NotNow(reason);
-        var heads = tables.Jobs
-            .Where(job => job.Kind == JobKind.Visit || job.Order?.Halt is JobHalt.None or JobHalt.Waits)
-            .DistinctBy(job => job.Lane).Where(job => job.Lane != own.Lane).ToList();
-        return heads.Exists(job => !job.IsStuck) ? TableFailure.NotNow(reason)
-            : heads is [var stuck, ..] ? CommandFailedException.TooLarge($"{reason}. The {stuck} holds them up")
-            : CommandFailedException.TooLarge(
-                $"{reason}. Those of one type run in their order, so cancel this one, and let it start fewer, or of "
-                + "another type");
+        var queue = new JobQueue(tables.Rows, job);
+        if (queue.Length >= TableLimits.QueuedJobs)
+        {
+            // A step that only waited would not be a problem in the status, and may be what that queue waits for.
+            var reason = $"{TableLimits.QueuedJobs} jobs of the type {job.Order!.Name} wait already: see raft tables";
+            throw tables.Fail(tables.IsJobStep ? CommandFailedException.TooLarge(reason) : TableFailure.NotNow(reason));
+        }
+
+        queue.Add(job);
+    }
+
+    /// <summary>Stores the outcome in a ring, and forgets the job that had its place there.</summary>
+    private RaftJob Remember(TableJob job, RaftJobState state)
+    {
+        var (id, totals) = (job.Order!.Id, Totals);
+        var place = MetaRows.Key(MetaKind.EndedJob, totals.Ended % TableLimits.RememberedJobs);
+        if (tables.Rows.Find(place) is { } oldest)
+            tables.Rows.Put(JobRecord.KeyOf(new CompactReader(oldest.Value).Number()));
+        tables.Rows.Put(place.With(new CompactWriter().Number(id).Written));
+        tables.Rows.Put(new JobRecord(job with { Cursor = default, End = default, Problems = [] }, state).ToRow());
+        Totals = (totals.LastId, totals.Ended + 1);
+        return new(id, state, job.RowsDone);
     }
 
     private TableJob? Running(long id) => tables.Jobs.FirstOrDefault(job => job.Order?.Id == id);
 
-    private Record? Find(long id) => tables.Rows.Find(KeyOf(id)) is { } row ? Record.Of(row) : null;
-
-    private void Put(Record job) => tables.Rows.Put(KeyOf(job.Id).With(
-        new CompactWriter().Number(job.Id).Number(job.Ordinal).Byte((byte)job.State).Number(job.RowsDone)
-            .Blob(job.Command.Span).Written));
-
-    /// <summary>The row of a job. Its ordinal counts the jobs of the group.</summary>
-    private readonly record struct Record(
-        long Id, long Ordinal, RaftJobState State, long RowsDone, ReadOnlyMemory<byte> Command)
-    {
-        public static Record Of(Row row)
-        {
-            var from = new CompactReader(row.Value);
-            return new(from.Number(), from.Number(), (RaftJobState)from.Byte(), from.Number(), from.Blob());
-        }
-    }
+    private JobRecord? Find(long id) => JobRecord.Of(tables.Rows.Find(JobRecord.KeyOf(id)));
 }

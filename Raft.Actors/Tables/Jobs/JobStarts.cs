@@ -14,10 +14,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
     /// <summary>The range is computed once here, so that a wrong command fails and leaves no failing job.</summary>
     public RaftJob Visit(IRaftJob command)
     {
-        // The bytes of another release tell each step which values its sender has chosen.
-        var stored = _scope.Sent is var (sent, bytes) && ReferenceEquals(sent, command)
-            ? bytes
-            : release.Handlers.WriteCommand(command);
+        var stored = release.Handlers.WriteCommand(command);
         var name = TypeNames.KeyOf(command.GetType());
         var declared = release.Jobs.GetValueOrDefault(name) ?? throw new InvalidOperationException(
             $"{command.GetType().Name} has an ordinary handler. Register it with Job, and not with Command");
@@ -30,11 +27,11 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
         var (name, row) = table.Find(table.ToChange(), key);
         var bytes = table.BoundIn(Tables).KeyIn(name);
         if (Tables.RemovalOf(table.Name, bytes) is { } running)
-            return running.Shown;
+            return new JobRecords(Tables).StateOf(running)!;
         if (row is not null)
             new RemovalWalk(release, Tables, new(table, row)).CheckStart();
         var job = Start(JobOf(JobKind.Remove, table) with { End = bytes }, JobOrder.Removal, default);
-        return row is null ? new JobRecords(Tables).End(job, RaftJobState.Done) : job.Shown;
+        return row is null ? new JobRecords(Tables).End(job.Order!.Id, RaftJobState.Done) : job.Shown;
     }
 
     private static TableJob JobOf(JobKind kind, TableAccess table) => new(kind, Id: 0, table.Name);

@@ -38,7 +38,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     public JobPlan PlanOf(TableJob job)
     {
         var table = release.TableOf(job.Subject) ?? throw StoredJson.Unknown($"the table {job.Subject}");
-        (tables.CommandName, tables.Stepping) = (job.Order!.Command, job);
+        (tables.CommandName, tables.IsJobStep) = (job.Order!.Command, true);
         if (job.Kind == JobKind.Remove)
             return PlanOfRemoval(job, table);
 

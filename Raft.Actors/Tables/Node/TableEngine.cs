@@ -309,7 +309,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
         lock (Disk.Rows.Gate)
         {
             var view = Disk.Rows.View;
-            Show(TableState.Empty(Schema).After([.. view.From(Row.Key(TableHead.Meta))], view.Head.Position), null);
+            Show(TableState.Empty(Schema).After(TableState.RowsIn(view), view.Head.Position), null);
         }
 
         Array.ForEach(_shared, one => one.Forget());

@@ -66,7 +66,7 @@ internal static class TableReports
                        && job.Subject.Split(':')[0] == table.Name)
                    || (job.Kind == JobKind.Fill && TableCatalog.IsWithin(job.Subject, table.Name)))
                .Select(job => Show($"{job}", job.Phase == MigrationPhase.Ready ? "ready" : "running", job))
-               .Concat(Waiting(tables, release, table))
+               .Concat(Queued(tables, table)).Concat(Waiting(tables, release, table))
            let shape = tables.Catalog.Root.Find(table.Name)!
            select new TableSummary(
                table.Name, size.Rows, size.Bytes, [.. indexes], [.. work], TableBrowser.TypeOf(shape.Parts[0]),
@@ -122,6 +122,15 @@ internal static class TableReports
         JobKind.Copy => ProblemCode.MigrationFailing,
         _ => ProblemCode.FillFailing,
     };
+
+    private static IEnumerable<TableWork> Queued(TableTransaction tables, StoredTable table) =>
+        from job in tables.Jobs.Where(job => job.Order is not null && job.Subject == table.Name)
+            .DistinctBy(job => job.Lane)
+        let queue = new JobQueue(tables.Rows, job)
+        where queue.Length > 0
+        let name = FormattableString.Invariant(
+            $"queue of {job.Order!.Name} in {table.Name} (length {queue.Length}, next job {queue.First})")
+        select new TableWork(name, "waiting", null, []);
 
     /// <summary>A pending migration of a table whose rows are not being copied now.</summary>
     private static IEnumerable<TableWork> Waiting(TableTransaction tables, TableRelease release, StoredTable table) =>

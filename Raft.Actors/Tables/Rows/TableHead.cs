@@ -110,8 +110,17 @@ internal enum MetaKind : byte
     /// <summary>The shape of the replies in receipts whose hash is the row's number.</summary>
     ReplyShape = 11,
 
-    /// <summary>The command or the outcome of the application's job whose id follows in the row's name.</summary>
+    /// <summary>
+    /// The application's job whose id is the row's number. Nodes keep nothing in memory from this kind on.
+    /// </summary>
     Job = 12,
+
+    /// <summary>The length of a queue of jobs, or one of its entries.</summary>
+    JobQueue = 13,
+
+    /// <summary>A place in the ring of the ids of ended jobs.</summary>
+    EndedJob = 14,
+    JobTotals = 15,
 
     /// <summary>What the sequence of the table with the row's name knows. Version 0.8.0 keeps and ignores it.</summary>
     Sequence = 16,

@@ -19,8 +19,11 @@ internal static class TableLimits
 
     public const int Indexes = 256;
 
-    /// <summary>The jobs of an application that have not ended, and those whose outcome a caller can ask for.</summary>
-    public const int RunningJobs = 256, RememberedJobs = 10_000;
+    /// <summary>The jobs of one type that wait for their turn, and the ended ones that a caller can ask for.</summary>
+    public const int QueuedJobs = 1_000_000, RememberedJobs = 10_000;
+
+    /// <summary>The removals in one table that do not wait in its queue. Each step writes their list.</summary>
+    public const int RunningRemovals = 32;
 
     /// <summary>The items or words of one row in one index, and the words of one search.</summary>
     public const int EntriesOfARow = 10_000, WordsOfASearch = 256;

@@ -2,7 +2,7 @@ namespace Raft.Actors.Machines;
 
 /// <summary>
 /// Tells from the changes of a command whether it adds data. One that shrinks the tables never does, whatever receipt,
-/// timer or effect it adds.
+/// timer, effect or waiting job it adds.
 /// </summary>
 internal static class TableGrowth
 {
@@ -19,8 +19,10 @@ internal static class TableGrowth
         var growth = rows.Changes.All.Where(row => MetaRows.KindOf(row) == MetaKind.Size)
             .Sum(size => BytesIn(size.Value) - BytesIn(rows.Find(size, before)?.Value ?? default));
         var newWork = PendingWorkRows.Between(work, work).Where(row => !row.IsDeleted && rows.Find(row) is null);
-        var receipts = rows.Changes.All.Where(row => row.Table == TableHead.Receipts && rows.Find(row, before) is null);
-        if (growth > 0 || (growth == 0 && newWork.Concat(receipts).Any()))
+        var newRows = rows.Changes.All.Where(row =>
+            (row.Table == TableHead.Receipts || MetaRows.KindOf(row) == MetaKind.JobQueue)
+            && rows.Find(row, before) is null);
+        if (growth > 0 || (growth == 0 && newWork.Concat(newRows).Any()))
             throw tables.Fail(TableFailure.NotNow(full));
     }
 

@@ -98,9 +98,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public (string? Name, string? Table) Lane => Order is null ? default : (Order.Name, Subject);
 
     /// <summary>
-    /// The job that takes the next step, or null: the first in the list whose turn it is in its lane. A job of the
-    /// application waits for the earlier ones of its type, which could otherwise overwrite its rows. Removals cannot, so
-    /// they pass one that needs an operator. None runs on hold.
+    /// The job that takes the next step, or null: the first in the list whose turn it is in its lane. Removals pass
+    /// one that needs an operator, but not one that only waits. No job of the application runs on hold.
     /// </summary>
     public static TableJob? Next(ImmutableArray<TableJob> jobs, long clockMs, bool mayGrow, bool isOnHold)
     {
@@ -114,7 +113,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         {
             if (job.RetryMs <= clockMs && !waiting.Contains(job.Lane))
                 return job;
-            if (job.Kind == JobKind.Visit || job.Order!.Halt == JobHalt.Waits)
+            if (job.Order!.Halt == JobHalt.Waits)
                 waiting.Add(job.Lane);
         }
 

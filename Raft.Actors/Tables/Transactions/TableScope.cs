@@ -9,8 +9,8 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
 
     public TableTransaction Tables => tables;
 
-    /// <summary>The command and its bytes if it is from a release with other properties; otherwise null.</summary>
-    public (object Command, ReadOnlyMemory<byte> Bytes)? Sent { get; set; }
+    /// <summary>Gets each command that the handler stores in a timer or a job, and returns what to store.</summary>
+    public Func<object, StoredMessage, StoredMessage>? OnStart { get; set; }
 
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>
     public static TableTransaction? TablesOf(Handlers machine) => (Find(machine) as TableScope)?.Tables;

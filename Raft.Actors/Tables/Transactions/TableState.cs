@@ -20,6 +20,10 @@ internal sealed record TableState(
     public static TableState Empty(TableSchema schema) =>
         new(new(TableCatalog.Empty, schema), [], PendingWork.Empty, 0);
 
+    /// <summary>The stored rows that it is made of.</summary>
+    public static Row[] RowsIn(RowView<TableHead> view) =>
+        [.. view.From(Row.Key(TableHead.Meta)).TakeWhile(row => MetaRows.KindOf(row) < MetaKind.Job)];
+
     public TableState After(Row[] rows, long position)
     {
         var (jobs, shapes) = (Jobs, ReplyShapes);

@@ -49,8 +49,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The name under which the log has the changes of the present handler or job.</summary>
     public string CommandName { get; set; } = "";
 
-    /// <summary>The job of the application that takes a step, or null.</summary>
-    public TableJob? Stepping { get; set; }
+    /// <summary>Whether a job of the application takes a step.</summary>
+    public bool IsJobStep { get; set; }
 
     /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
     public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
@@ -276,18 +276,22 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     public TableJob? BuildOf(TableIndex index) =>
         Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id && job.Kind == JobKind.Build);
 
-    /// <summary>The job that removes a row with its children, or null.</summary>
+    /// <summary>The id of the job that removes a row with its children, or null.</summary>
     /// <param name="table">The name of its table.</param>
     /// <param name="key">The <see cref="KeyBytes"/> of its key.</param>
-    public TableJob? RemovalOf(string table, ReadOnlyMemory<byte> key)
+    public long? RemovalOf(string table, ReadOnlyMemory<byte> key)
     {
+        TableJob? other = null;
         foreach (var job in Jobs)
         {
-            if (job.Kind == JobKind.Remove && job.Subject == table && job.End.Span.SequenceEqual(key.Span))
-                return job;
+            if (job.Kind != JobKind.Remove || job.Subject != table)
+                continue;
+            if (job.End.Span.SequenceEqual(key.Span))
+                return job.Order!.Id;
+            other = job;
         }
 
-        return null;
+        return other is null ? null : new JobQueue(rows, other).RemovalOf(key);
     }
 
     /// <summary>An index that has the values of all rows: the given one, or an older one with the same order.</summary>
@@ -385,7 +389,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         KeyChanges?.Add((key, removed is null));
         if (removed is not null && table.Referrers.Length > 0)
             References.NoteRemoval(table, removed);
-        if (removed is null && RemovalOf(table.Stored.Name, table.KeyIn(key)) is { Order.Id: var id })
+        if (removed is null && RemovalOf(table.Stored.Name, table.KeyIn(key)) is { } id)
             throw Fail(TableFailure.NotNow($"the job {id} has not ended, and would remove a new row with its key"));
     }
 

@@ -46,7 +46,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
                 _chore = new(release, tables, clockMs) { Inputs = Jobs };
                 return _chore.Run(mayGrow: kind == TableRequestKind.Chore);
             case (TableRequestKind.CancelJob, var id):
-                Reply = JobMessages.Write(new JobRecords(tables).Cancel(JobMessages.IdIn(id)));
+                Reply = JobMessages.Write(new JobRecords(tables).End(JobMessages.IdIn(id), RaftJobState.Cancelled));
                 return "a job is cancelled";
             case (TableRequestKind.DropIndex, var name):
                 return DropIndex(IndexOf(name));

@@ -60,6 +60,8 @@ internal sealed class OpenTables : RaftTableMachine
 
     public void Revives(string path) => Revive(path);
 
+    public void Accepts(string path) => AcceptDefault(path);
+
     public void Began(string path, object? value) => FirstDefault(path, value);
 
     public void Drops(string path, int version = 2) => Drop(version, path);

@@ -32,7 +32,7 @@ internal sealed class OfflineTrial(TableEngine engine, int maxResultBytes, Actio
         using var scratch = new ScratchRows<TableHead>(folder);
         progress("loading the rows");
         scratch.Restore(image);
-        _state = _state.After([.. scratch.View.From(Row.Key(TableHead.Meta))], scratch.Head.Position);
+        _state = _state.After(TableState.RowsIn(scratch.View), scratch.Head.Position);
         var migrated = Release.Migrations.Pending(_state.Binding.Declared).Select(one => one.Source.Name).ToHashSet();
 
         // An activated copy must end before the next can begin.

@@ -173,8 +173,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "Correct that row, or deploy a release that can do it, and the job goes on by itself within ten seconds. "
             + "Or end it with raft tables --cancel-job and its number; the rows that it has done stay changed.", null),
         ProblemCode.TimersBlocked => (
-            "The timer stays pending, and all later ones wait behind it. Deploy a release that knows its command, or "
-            + "end it with CancelTimer. If only a property is unknown, you can also drop that and activate the drop.",
+            "The timer stays pending, and all later ones wait behind it. Deploy a release that can run its command, or "
+            + "end it with CancelTimer. If the release lacks a property on purpose, name that with Unrelated.",
             null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",

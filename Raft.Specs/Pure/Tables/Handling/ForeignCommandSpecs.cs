@@ -104,13 +104,16 @@ public sealed class ForeignCommandSpecs : TableBench
     }
 
     [Fact]
-    public void An_older_timer_saves_its_row_as_it_is()
+    public void An_older_timer_waits_until_its_row_would_replace_no_value()
     {
         DeployOld();
         Do(() => Machine.Later(new Save<OldPatient>(1, new("Anna", []))));
         var patients = DeployNew();
         Send(new Save<Patient>(1, Ana));
 
+        Assert.Contains("would erase the stored value of items.Allergy", Record.Exception(Tick).Message);
+        Assert.Equal(Ana, Read(() => patients[1]));
+        Send(new Save<Patient>(1, new("Ana", [])));
         Tick();
 
         Assert.Equal(new Patient("Anna", []), Read(() => patients[1]));

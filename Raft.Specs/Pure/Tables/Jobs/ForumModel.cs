@@ -43,9 +43,8 @@ internal sealed record ForumModel(
         foreach (var (id, user) in Removals)
             Require(!next.ChildrenOf(user).Except(ChildrenOf(user)).Any(), $"the removal {id} has let in a new child");
 
-        var jobs = result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs).Select(row => row.Value).ToList();
-        var running = jobs.SelectMany(row => TableJob.ReadAll(row)).Select(job => job.Order?.Id ?? 0);
-        foreach (var id in jobs is [] ? [] : Sweeps.Keys.Concat(Removals.Keys).Except(running))
+        var ended = result.Rows.Select(JobRecord.Of).Where(job => job is { HasEnded: true });
+        foreach (var id in Sweeps.Keys.Concat(Removals.Keys).Intersect(ended.Select(job => job!.Order.Id)))
         {
             // Its last step may have taken a row out of its range, but only by visiting it.
             if (Sweeps.TryGetValue(id, out var sweep))

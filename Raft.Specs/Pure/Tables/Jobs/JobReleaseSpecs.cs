@@ -27,15 +27,13 @@ public sealed class JobReleaseSpecs : JobBench
         Assert.Contains("the job that it starts could erase", NeedsUpgrade(() => Send(new OldAsk(7))));
 
     [Fact]
-    public void A_timer_of_either_release_starts_a_job_that_waits_instead_of_losing_a_value()
+    public void A_job_that_a_timer_of_either_release_starts_loses_no_value()
     {
         Do(() => Machine.Later(new Rate(7, "EUR")));
         DeployOld();
-        Tick();
-        FinishChores();
+        Assert.Contains("does not know command:rate.Currency", Record.Exception(Tick).Message);
         DeployNew();
-        Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
-        ClockMs += 10_000;
+        Tick();
         FinishChores();
         Assert.Equal(new(7, "EUR"), Read(() => _items[1]));
 
@@ -46,7 +44,7 @@ public sealed class JobReleaseSpecs : JobBench
         Tick();
         FinishChores();
         Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
-        Assert.EndsWith("or cancel it", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("add AcceptDefault(\"command:rate.Currency\")", Assert.Single(Engine.Symptoms).Detail);
     }
 
     [Fact]
@@ -134,60 +132,6 @@ public sealed class JobReleaseSpecs : JobBench
 
         Assert.Equal((RaftJobState.Waiting, 4), Finish(job));
         Assert.Equal((new Priced(7), new Priced(1, "JPY")), Read(() => (_items[4], _items[5])));
-    }
-
-    /// <summary>Each job has a higher price than the one before, so a row's price tells which has come last.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void With_any_senders_and_leaders_a_row_gets_the_jobs_in_order_and_only_the_values_that_they_chose(int seed)
-    {
-        var (random, jobs) = (new Random(seed), new List<(RaftJob Job, object Command)>());
-        for (var left = SpecRun.Size(60, 600); left > 0; left--)
-        {
-            var before = Rows();
-            var (isOld, cents) = (random.Next(2) == 0, 2 + jobs.Count);
-            if (isOld)
-                DeployOld();
-            switch (random.Next(12))
-            {
-                case 0: Try(new OldRate(cents)); break;
-                case 1 or 2: Try(new Rate(cents, random.GetItems(["EUR", "JPY", null], 1)[0])); break;
-                case 3 when jobs.Find(one => StateOf(one.Job)!.State == RaftJobState.Waiting).Job is { } halted:
-                    Cancel(halted);
-                    break;
-                case 4: Try(new OldAsk(cents)); break;
-                case 5:
-                    IRaftJob later = isOld ? new OldRate(cents) : new Rate(cents);
-                    Do(() => Machine.Later(later));
-                    (isOld ? DeployNew : new Action(DeployOld))();
-                    Tick();
-                    jobs.Add((new(Index, RaftJobState.Running, 0), later));
-                    break;
-                default:
-                    ClockMs += 10_000;
-                    Step();
-                    break;
-            }
-
-            DeployNew();
-            foreach (var (old, row) in before.Zip(Rows()).Where(two => two.First != two.Second))
-            {
-                Assert.True(row.Cents > old.Cents, $"{old} has become {row}");
-                Assert.Equal(jobs[row.Cents - 2].Command is Rate rate ? rate.Currency : old.Currency, row.Currency);
-            }
-        }
-
-        Assert.Contains(jobs, one => StateOf(one.Job)!.State == RaftJobState.Done);
-
-        List<Priced> Rows() => Read(() => _items.Seek().Select(item => item.Value).ToList());
-
-        void Try(IRaftCommand<RaftJob> command)
-        {
-            var refusal = Record.Exception(() => jobs.Add((Send(command), command)));
-            Assert.True(refusal is null or CommandFailedException { TooOld: not null }, refusal?.Message);
-        }
     }
 
     private void DeployOld() => DeployOld([]);

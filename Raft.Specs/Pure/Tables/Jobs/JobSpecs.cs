@@ -258,60 +258,12 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
-    public void Too_many_jobs_and_an_old_member_make_a_start_wait()
+    public void An_old_member_makes_a_start_wait()
     {
         DeployRaise();
-        Do(() => Enumerable.Range(0, TableLimits.RunningJobs).ToList().ForEach(_ => Machine.Starts(new Raise(0))));
-
-        Assert.StartsWith("256 jobs have not ended", Waits(() => Send(new Raise(0))));
-        FinishChores();
         Engine.HasSafeDefaults = false;
+
         Assert.Contains("0.9.0 on all members", Waits(() => Send(new Raise(0))));
-    }
-
-    [Fact]
-    public void A_job_that_starts_more_of_its_own_type_than_there_is_room_for_fails_with_the_remedy()
-    {
-        DeployRaise((_, _, _) => Machine.Starts(new Raise(Below: 0)));
-        Load(_items, (2 * TableLimits.RunningJobs) + 5, _ => new(0));
-        var job = Send(new Raise(Below: 1));
-
-        Assert.Equal(RaftJobState.Failed, Finish(job).State);
-        Assert.EndsWith("another type", Assert.Single(Engine.Symptoms).Detail);
-    }
-
-    [Fact]
-    public void A_job_that_finds_no_room_names_the_failed_one_in_its_way_and_goes_on_after_the_fix()
-    {
-        var isBroken = true;
-        DeployRaise(
-            (_, key, _) => Machine.Starts(new Audit(key)),
-            release => release.Visits(
-                (Audit _) => _items.Seek(item => item.Rank).Before(1),
-                (_, key, _) => _items.Set(key, isBroken ? throw new FormatException() : new(1))));
-        Load(_items, (2 * TableLimits.RunningJobs) + 5, _ => new(1));
-        Load(_items, 1, _ => new(0));
-        var job = Send(new Raise(Below: 2));
-
-        Assert.Equal(RaftJobState.Failed, Finish(job).State);
-        Assert.Matches("audit.* holds them up", string.Join('\n', Engine.Symptoms.Select(one => one.Detail)));
-        isBroken = false;
-
-        Assert.Equal(RaftJobState.Done, Finish(job).State);
-    }
-
-    [Fact]
-    public void A_job_can_start_another_although_commands_have_filled_the_list()
-    {
-        RaftTable<int, string> users = null!;
-        DeployRaise((_, key, _) => Machine.Removes(users, key), release => users = release.Has<int, string>("users"));
-        Load(_items, 1, _ => new(0));
-        Load(users, 1, _ => "");
-        var first = Send(new Raise(Below: 1));
-        Do(() => Enumerable.Range(1, TableLimits.RunningJobs - 1).ToList().ForEach(_ => Machine.Starts(new Raise(0))));
-
-        Assert.Equal((RaftJobState.Done, 1), Finish(first));
-        Assert.Empty(Keys(users.Seek));
     }
 
     [Fact]
@@ -349,7 +301,4 @@ public sealed class JobSpecs : JobBench
 
     [RaftType("raise")]
     private sealed record Raise(int Below) : IRaftJob;
-
-    [RaftType("audit")]
-    private sealed record Audit(int Key) : IRaftJob;
 }

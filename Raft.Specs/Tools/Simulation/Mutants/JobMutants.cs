@@ -19,6 +19,13 @@ internal static class JobMutants
             "_copy?.Follow(otherBytes: 0);", "_ = _copy;") { Spec = Simulated },
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
             "link.Parent) is not null))", "link.Parent) is { RowsDone: < 0 }))") { Spec = Simulated },
+        new("jobs: a removal in the queue lets in children", nameof(TableTransaction),
+            "return other is null ? null", "return other is not { RowsDone: < 0 } ? null")
+        {
+            Spec = nameof(JobQueueSpecs),
+        },
+        new("jobs: a cancelled job stays in its queue", nameof(JobRecords),
+            "new JobQueue(tables.Rows, record.Job).Remove(record.Job);", "") { Spec = nameof(JobQueueSpecs) },
         new("jobs: a release without a reference removes a parent", nameof(ReferenceChecks),
             "if (!exists && link.IsRemoval)", "if (!exists && _links.Count < 0)") { Spec = Simulated },
         new("jobs: a row comes once for each of its items", nameof(TableScan),

@@ -1,6 +1,7 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
 using Raft.Specs.Pure.Tables.Handling;
+using Raft.Specs.Pure.Tables.Jobs;
 using Raft.Specs.Pure.Tables.Node;
 
 namespace Raft.Specs.Tools.Simulation.Mutants;
@@ -29,8 +30,8 @@ internal static class RolloutMutants
             "Ignored is null ? []", "Ignored is not \"\" ? []") { Spec = Simulated },
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?") { Spec = Simulated },
-        new("rollouts: an older timer waits for ever", nameof(TableHandlers),
-            "if (cause == EntryCause.Client)", "if (cause != EntryCause.Tick)") { Spec = nameof(ForeignCommandSpecs) },
+        new("rollouts: an older timer cannot fill in a new value", nameof(ForeignCommand),
+            "IsStored && one.IsUnset", "!IsStored && one.IsUnset") { Spec = nameof(OlderTimerSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
             "UnseenValues.Mark(reply, [.. tables.Hidden.Names])", "reply") { Spec = Simulated },
     ];

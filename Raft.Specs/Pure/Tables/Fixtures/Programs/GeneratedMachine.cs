@@ -42,7 +42,10 @@ internal sealed class GeneratedMachine : RaftTableMachine
         DeclareMigration(plan);
         DeclareHandlers();
         if (plan.HasRelations)
+        {
             Call(nameof(Relates), [KeyTypeOf(plan), release.Row]);
+            Call(nameof(Defers), [KeyTypeOf(plan), release.Row, release.Defer, release.DeferToJob]);
+        }
     }
 
     public Flaw Flaw { get; }
@@ -149,6 +152,47 @@ internal sealed class GeneratedMachine : RaftTableMachine
             });
     }
 
+    private void Defers<TKey, TRow, TCommand, TJob>()
+        where TKey : notnull
+        where TRow : notnull
+        where TCommand : IRaftCommand<bool>
+        where TJob : IRaftJob
+    {
+        var hops = Table<string, int>("hops");
+        Command((TCommand edit) => Pass(JsonOf(edit, typeof(TCommand))));
+        Command((CancelTimers cancel) =>
+        {
+            cancel.Tokens.ToList().ForEach(token => CancelTimer($"{token}"));
+            return true;
+        });
+        Job(
+            (TJob _) => new TableRange<int, RaftItem<TKey, TRow>>(
+                Access.Seek([]), (scan, position) => scan.ItemAt<TKey, TRow>(position)),
+            (TJob job, TKey key, TRow _) =>
+            {
+                if (JsonOf(job, typeof(TJob)) is var edit && (int)edit["Key"]! == NumberOf(key))
+                    Pass(edit);
+            });
+
+        bool Pass(JsonNode edit)
+        {
+            var (token, key, route) = ((int)edit["Token"]!, (int)edit["Key"]!, (int)edit["Route"]!);
+            hops.Set($"{DeferredEdits.Mark}{token}", route);
+            edit["Route"] = route / DeferredEdits.Ways;
+            if (route % DeferredEdits.Ways == DeferredEdits.ByTimer)
+                StartTimer($"{token}", TimeSpan.Zero, (TCommand)ObjectOf(edit, typeof(TCommand)));
+            else if (route % DeferredEdits.Ways == DeferredEdits.ByJob)
+                StartJob((TJob)ObjectOf(edit, typeof(TJob)));
+            else if (Get(key) is { } row)
+            {
+                ReleasePlan.Apply(edit["Patch"]!, row);
+                Set(key, row);
+            }
+
+            return true;
+        }
+    }
+
     private bool Run(Copy copy, Func<object, string, object> with)
     {
         var replaced = Access.Get(KeyOf(copy.To));
@@ -233,6 +277,9 @@ internal sealed class GeneratedMachine : RaftTableMachine
 
     [RaftType("set-owner")]
     public sealed record SetOwner(int Key, bool Exists) : IRaftCommand<bool>;
+
+    [RaftType("cancel-timers")]
+    public sealed record CancelTimers(RaftList<int> Tokens) : IRaftCommand<bool>;
 
     /// <summary>The job. Its token tells it from the others.</summary>
     [RaftType(Name)]

@@ -21,6 +21,10 @@ internal sealed class GeneratedRelease
         var command = typeof(IRaftCommand<>).MakeGenericType(Reply);
         Save = types.Record(new("", PartKind.Record, key, plan.Row), $"save-{plan.Generation}", command, known);
         Change = types.Record(new("", PartKind.Record, key, plan.Patch), $"edit-{plan.Generation}", command);
+        var deferred =
+            new Part("", PartKind.Record, new("Token", PartKind.Int), key, new("Route", PartKind.Int), plan.Patch);
+        Defer = types.Record(deferred, $"defer-{plan.Generation}", typeof(IRaftCommand<bool>));
+        DeferToJob = types.Record(deferred, $"defer-to-job-{plan.Generation}", typeof(IRaftJob));
         Part[] limit = plan.HasLimit ? [new("Limit", PartKind.Int) { Default = "0" }] : [];
         Bump = types.Record(
             new("", PartKind.Record, [new("Id", PartKind.Text), key, .. limit]), $"bump-{plan.OnceGeneration}", command,
@@ -73,6 +77,11 @@ internal sealed class GeneratedRelease
     public Type Save { get; }
 
     public Type Change { get; }
+
+    /// <summary>The command and the job of <see cref="DeferredEdits"/>.</summary>
+    public Type Defer { get; }
+
+    public Type DeferToJob { get; }
 
     public Type Bump { get; }
 

@@ -23,6 +23,12 @@ internal sealed record PlainModel(
 
     public ImmutableList<RunningSweep> Sweeps { get; init; } = [];
 
+    /// <summary>The edits that have not arrived, by their tokens.</summary>
+    public ImmutableDictionary<int, DeferredEdit> Deferred { get; init; } = [];
+
+    /// <summary>The ids of their unfinished jobs.</summary>
+    public ImmutableHashSet<long> DeferredJobs { get; init; } = [];
+
     /// <summary>The indexes of the catalog. A reference holds as long as it is among them.</summary>
     public ImmutableArray<TableIndex> Indexes { get; init; } = [];
 

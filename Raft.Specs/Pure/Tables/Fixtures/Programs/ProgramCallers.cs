@@ -16,6 +16,12 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
 
     private const string NoParent = "which does not exist";
 
+    private static readonly string[] Meant =
+        [GeneratedMachine.Refused, "has the same values", "already applied", NoParent, "refers to it"];
+
+    /// <summary>Whether a sound command can fail for a reason.</summary>
+    public static bool IsMeant(string failure) => Meant.Any(failure.Contains);
+
     public void SendAny(GeneratedRelease sender)
     {
         var key = random.Next(Keys);
@@ -174,11 +180,9 @@ internal sealed class ProgramCallers(EngineCluster cluster, Random random, Actio
         {
             refusal = done.Failure;
             note($"{kind} {result.Outcome}");
-            string[] meant =
-                [GeneratedMachine.Refused, "has the same values", "already applied", NoParent, "refers to it"];
             if (done.Failure?.Contains(NoParent, StringComparison.Ordinal) == true)
                 note("a refused orphan");
-            if (result.Outcome == ResultOutcome.Failed && !meant.Any(done.Failure!.Contains))
+            if (result.Outcome == ResultOutcome.Failed && !IsMeant(done.Failure!))
                 throw new CheckFailed($"{kind} has failed: {done.Failure}");
             return done.Failure is null
                 ? change(cluster.Latest, Bytes.ReadAnswer(done.Result, reply).Value)

@@ -27,6 +27,7 @@ internal sealed class ProgramRun
 
     /// <summary>Null for a program without relations.</summary>
     private readonly RelationCallers? _relations;
+    private readonly DeferredEdits? _deferred;
 
     /// <summary>Whether a restore has gone back to before the previous release was complete.</summary>
     private bool _mayHaveMissedOld;
@@ -46,6 +47,7 @@ internal sealed class ProgramRun
         _cluster = new(first, _random, Note);
         _callers = new(_cluster, _random, Note);
         _relations = first.Plan.HasRelations ? new(_cluster, _callers, _random, Note) : null;
+        _deferred = first.Plan.HasRelations ? new(_cluster, _callers, _random, Note) : null;
     }
 
     public int Seed { get; }
@@ -103,6 +105,8 @@ internal sealed class ProgramRun
         {
             if (_relations is not null && _random.Next(4) == 0)
                 Step(_relations);
+            else if (_deferred is not null && _random.Next(8) == 0)
+                Step(_deferred, _random.Next(2) == 0 ? old : next);
             else
                 Step(old, next);
         }
@@ -163,6 +167,18 @@ internal sealed class ProgramRun
         keys.ForEach(_callers.Copy);
         keys.ForEach(key => _callers.Save(old, key));
         _cluster.Commit();
+        if (_deferred is not { } deferred)
+            return;
+
+        // Edits of both releases begin under one of them, and go on under the other and then under the first again.
+        GeneratedRelease[] both = _random.Next(2) == 0 ? [old, next] : [next, old];
+        foreach (var leader in both.Append(both[0]))
+        {
+            Deploy(leader);
+            keys.ForEach(_ => deferred.Tick());
+            keys.Take(4).ToList().ForEach(key => deferred.Send(both[key % 2], _random.Next(keys.Count)));
+            _cluster.Commit();
+        }
     }
 
     /// <summary>All nodes get a build. If it may need lines, it gets those that its refusal names.</summary>
@@ -248,6 +264,14 @@ internal sealed class ProgramRun
         }
     }
 
+    private void Step(DeferredEdits deferred, GeneratedRelease sender)
+    {
+        if (_random.Next(5) < 2)
+            deferred.Send(sender, _random.Next(ProgramCallers.Keys));
+        else
+            deferred.Tick();
+    }
+
     private EngineCluster.Node CaughtUp(EngineCluster.Node node)
     {
         if (_random.Next(3) > 0)
@@ -293,6 +317,7 @@ internal sealed class ProgramRun
         foreach (var flaw in new[] { release.Plan.Flaw, Flaw.None }.Distinct())
         {
             Deploy(release, flaw);
+            _deferred?.CancelAll();
             if (Activate(release) is null || flaw != Flaw.None)
                 continue;
 

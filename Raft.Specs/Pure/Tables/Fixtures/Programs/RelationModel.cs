@@ -34,6 +34,10 @@ internal sealed class RelationModel(GeneratedMachine leader, TableResult result,
             next = next.Sweeps.Aggregate(next, Step);
         foreach (var jobs in Meta(MetaKind.Jobs))
             next = WithJobs(next, TableJob.ReadAll(jobs));
+        next = DeferredEdits.After(next, result, Plan, note) with
+        {
+            DeferredJobs = DeferredEdits.JobsAfter(next.DeferredJobs, result),
+        };
 
         var isEnforced = next.Indexes.Any(index => index.Parent is not null)
             || Plan.Row.Searches.Any(search => search.IsReference);
@@ -91,7 +95,8 @@ internal sealed class RelationModel(GeneratedMachine leader, TableResult result,
                 note("orphans from before a reference");
         }
 
-        var ended = model.Sweeps.RemoveAll(sweep => jobs.Any(job => job.Order?.Id == sweep.Id));
+        var ended = model.Sweeps.FindAll(sweep =>
+            result.Rows.Select(JobRecord.Of).Any(job => job is { HasEnded: true } && job.Order.Id == sweep.Id));
         foreach (var sweep in ended)
             note(sweep.Owed.IsEmpty
                 ? "a job is done"

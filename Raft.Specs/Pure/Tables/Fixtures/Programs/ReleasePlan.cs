@@ -75,7 +75,7 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
 
     public bool HasSpareTable { get; init; }
 
-    /// <summary>Whether the program also has searches, owners, a job, and keys with two parts.</summary>
+    /// <summary>Whether the program also has searches, owners, jobs, timers, and keys with two parts.</summary>
     public bool HasRelations { get; init; }
 
     /// <summary>The search through which the job goes, or null for all rows.</summary>
@@ -113,12 +113,14 @@ internal sealed record ReleasePlan(Part Row, Edit Edit)
     {
         foreach (var (name, value) in patch.AsObject())
         {
-            if (name.EndsWith(Alias, StringComparison.Ordinal))
-                row[name[..^Alias.Length]] = value?.DeepClone();
-            else if (value is not null)
-                row[name] = value.DeepClone();
+            if (value is not null || NameInRow(name) != name)
+                row[NameInRow(name)] = value?.DeepClone();
         }
     }
+
+    /// <summary>The name in the row of a property of the <see cref="Patch"/>.</summary>
+    public static string NameInRow(string name) =>
+        name.EndsWith(Alias, StringComparison.Ordinal) ? name[..^Alias.Length] : name;
 
     /// <summary>What the job does with a row. That can move it within its range, or out of it.</summary>
     public static void Retag(JsonNode row)
