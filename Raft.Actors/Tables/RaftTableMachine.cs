@@ -148,7 +148,8 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
 
     /// <summary>
     /// Says that clients, timers and jobs from before a property of a command mean its first default, even where that
-    /// replaces a stored value. Without this line, such a client is refused, and such a timer or job waits.
+    /// replaces a stored value. A refusal that needs this line names it. Keep it as long as such senders exist, also in
+    /// a backup that you may restore.
     /// </summary>
     /// <param name="path">Such as <c>command:expire.Reason</c>.</param>
     protected void AcceptDefault(string path) => _release.AcceptDefault(path);

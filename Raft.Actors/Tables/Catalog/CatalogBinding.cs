@@ -129,6 +129,8 @@ internal sealed class CatalogBinding
     /// </summary>
     public TableCatalog WithOwnFacts { get; }
 
+    public OlderTimers OlderTimers => field ??= new(Catalog, Mismatch is null ? Declared : Catalog, Schema);
+
     public bool HasFacts { get; }
 
     /// <summary>Whether <see cref="WithOwnFacts"/> lacks the facts of this release, because of their size.</summary>

@@ -23,7 +23,7 @@ internal sealed record TableSchema(
     private const byte Format = 1;
 
     // Version 0.8.0 passes over a path in Unrelated that names nothing.
-    private const string RevivedMark = "revived ", SequenceMark = "sequence ";
+    private const string RevivedMark = "revived ", SequenceMark = "sequence ", AcceptedMark = "accepted ";
 
     /// <summary>The removed paths whose old values it wants back.</summary>
     public ImmutableArray<string> Revived { get; init; } = [];
@@ -40,7 +40,7 @@ internal sealed record TableSchema(
     /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
     public FirstDefaults FirstDefaults { get; init; } = FirstDefaults.None;
 
-    /// <summary>The properties of commands whose default counts as chosen. They are not sent.</summary>
+    /// <summary>The properties of commands whose default counts as chosen.</summary>
     public ImmutableArray<string> AcceptedDefaults { get; init; } = [];
 
     /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>
@@ -107,17 +107,23 @@ internal sealed record TableSchema(
                 return null;
             var (root, indexes) = (Shape.Read(ref from), from.List(TableIndex.Read));
             var (once, lacked) = (from.Texts(), from.Texts());
-            var revived = lacked.RemoveAll(path => !path.StartsWith(RevivedMark, StringComparison.Ordinal));
-            var sequences = lacked.RemoveAll(path => !path.StartsWith(SequenceMark, StringComparison.Ordinal));
-            lacked = lacked.RemoveRange(revived).RemoveRange(sequences);
+            var (revived, sequences, accepted) = (Take(RevivedMark), Take(SequenceMark), Take(AcceptedMark));
             schema = new TableSchema(root, indexes, once, lacked, (int)from.Number(), from.List(TableStep.Read))
             {
-                Sequences = [.. sequences.Select(name => name[SequenceMark.Length..])],
-                Revived = [.. revived.Select(path => path[RevivedMark.Length..])],
+                Sequences = sequences,
+                Revived = revived,
+                AcceptedDefaults = accepted,
                 Ids = [.. OnceIds.ReadAll(once)],
                 Earlier = schema,
                 Begins = begins,
             };
+
+            ImmutableArray<string> Take(string mark)
+            {
+                var marked = lacked.RemoveAll(path => !path.StartsWith(mark, StringComparison.Ordinal));
+                lacked = lacked.RemoveRange(marked);
+                return [.. marked.Select(path => path[mark.Length..])];
+            }
         }
         while (!from.Complete && !from.Broken);
         return from.Complete && schema.Stages.All(stage => stage.IsSound()) ? schema : null;
@@ -131,7 +137,10 @@ internal sealed record TableSchema(
         .List(Indexes, (rest, index) => index.WriteTo(rest))
         .Texts([.. OnceKeys.Union(Ids.Select(one => one.Write()))])
         .Texts(
-            [.. Unrelated, .. Revived.Select(one => RevivedMark + one), .. Sequences.Select(one => SequenceMark + one)])
+        [
+            .. Unrelated, .. Revived.Select(one => RevivedMark + one), .. Sequences.Select(one => SequenceMark + one),
+            .. AcceptedDefaults.Select(one => AcceptedMark + one),
+        ])
         .Number(Oldest).List(Steps, (rest, step) => step.WriteTo(rest));
 
     /// <summary>Every node would fail on a catalog that breaks these rules.</summary>

@@ -10,7 +10,7 @@ namespace Raft.Actors.Machines;
 /// <param name="tables">The transaction, after the real run.</param>
 /// <param name="before">Its changes before that run.</param>
 /// <param name="command">The command.</param>
-/// <param name="run">Runs the handler of a command in a transaction, and returns its timers and jobs.</param>
+/// <param name="run">Runs the handler of a command in a transaction, and returns the messages that it stores.</param>
 internal sealed class CommandTrials(
     TableTransaction tables, RowChanges before, StoredMessage command,
     Func<TableTransaction, StoredMessage, List<StoredMessage>> run)
@@ -31,7 +31,10 @@ internal sealed class CommandTrials(
         return runs.Select(one => tables.Rows.Find(row, one.Changes));
     }
 
-    /// <summary>The commands of the timers and jobs in each run that succeeds.</summary>
+    /// <summary>The timers, jobs and effects of a run with the same values, or null if that fails.</summary>
+    public List<StoredMessage>? StartedAgain() => Run(command)?.Started;
+
+    /// <summary>Those of each run with another value that succeeds.</summary>
     public IEnumerable<List<StoredMessage>> Started(ForeignCommand.Lacked lacked) =>
         RunAll(lacked.Property, []).Select(one => one.Started);
 

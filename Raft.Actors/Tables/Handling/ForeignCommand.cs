@@ -62,11 +62,19 @@ internal sealed record ForeignCommand(
                     .FirstOrDefault(one => one is not null) is var (assumed, erased))
                 throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
         }
+    }
 
+    /// <summary>
+    /// Refuses a client or a job whose default would get into a timer, a job or an effect. For a timer,
+    /// <see cref="OlderTimers"/> has settled that before the rollout.
+    /// </summary>
+    public void CheckStarted(TableTransaction tables, StartedWork started, CommandTrials trials)
+    {
         if (Assumed.Find(one => (!IsStored && MayHalt(one)) || started.PassesOn(one, trials)) is { } passed)
-            throw Refusal(
-                tables, passed.Path,
-                $"the {(started.HasJob ? "job" : "timer")} that it starts could erase stored values");
+        {
+            var work = started.HasJob ? "job" : "timer or effect";
+            throw Refusal(tables, passed.Path, $"the {work} that it starts could erase stored values");
+        }
 
         // A client can send its command again, which is better than a timer or a job that has to wait later.
         bool MayHalt(Lacked one) => started.HasOtherJob || (started.LeavesOut(one) && one.Property.Default != "null");
@@ -160,9 +168,8 @@ internal sealed record ForeignCommand(
             return null;
         foreach (var has in all)
         {
-            // A timer or a job may fill in what nobody has set, because that is what a new property is often for.
             var lost = OnlyIn(had[has.Key], has);
-            if (lost.TrueForAll(one => IsStored && one.IsUnset))
+            if (lost is [])
                 continue;
             var gained = OnlyIn(has, had[has.Key]);
             if (Assumed.Find(one => Replaces(one, lost, gained, has)) is { } cause)
@@ -198,9 +205,5 @@ internal sealed record ForeignCommand(
     private sealed record StoredValue(JsonElement Json, Shape Property, ShapePlace Record)
     {
         public bool IsDefault => StoredJson.IsDefault(Json, Record, Property);
-
-        /// <summary>Whether it is null, or what the rows from before its property have.</summary>
-        public bool IsUnset =>
-            Json.ValueKind == JsonValueKind.Null || (IsDefault && AddedAt(Property, Record) is not null);
     }
 }

@@ -3,15 +3,15 @@ using System.Text.Json;
 namespace Raft.Actors.Machines;
 
 /// <summary>
-/// The timers and jobs that the handler of a <see cref="ForeignCommand"/> starts. Their commands count as chosen in
-/// full, so a default that the sender has not given must not get into them.
+/// The timers, jobs and effects that the handler of a <see cref="ForeignCommand"/> starts. Their values count as
+/// chosen, so a default that the sender has not given must not get into them.
 /// </summary>
 /// <param name="tables">The transaction.</param>
 /// <param name="command">The object that the handler gets.</param>
 /// <param name="assumed">What its sender lacks.</param>
 internal sealed class StartedWork(TableTransaction tables, object command, List<ForeignCommand.Lacked> assumed)
 {
-    private readonly List<StoredMessage> _commands = [];
+    private readonly List<StoredMessage> _messages = [];
 
     /// <summary>The names of the assumed properties that a started command lacks too.</summary>
     private readonly HashSet<string> _leftOut = [];
@@ -22,58 +22,75 @@ internal sealed class StartedWork(TableTransaction tables, object command, List<
     public bool HasOtherJob { get; private set; }
 
     /// <summary>
-    /// Notes a command, and returns it without the defaults that have the names of assumed properties. So these stay
-    /// "not given", and are checked when that command runs.
+    /// Notes a message, and returns what to store. A command loses the default of a property that has the name of an
+    /// assumed one, and is at least as new. So that stays "not given", and is checked when the command runs.
     /// </summary>
     public StoredMessage Add(object value, StoredMessage message)
     {
         HasJob |= value is IRaftJob;
         HasOtherJob |= value is IRaftJob && !ReferenceEquals(value, command);
-        var stored = tables.Binding[MessageKind.Command, message.Name].Stored;
-        var json = StoredJson.WithoutDefaults(message.Json, stored, part =>
+        if (value is IAnyRaftCommand)
         {
-            var isAssumed = assumed.Exists(one => one.Property.Name == part.Name);
+            var stored = tables.Binding[MessageKind.Command, message.Name].Stored;
+            message = message with { Json = StoredJson.WithoutDefaults(message.Json, stored, LeavesOut) };
+        }
+
+        _messages.Add(message);
+        return message;
+
+        bool LeavesOut(Shape part)
+        {
+            var isAssumed = assumed.Exists(one => one.Property.Name == part.Name && one.Property.Since <= part.Since);
             if (isAssumed)
                 _leftOut.Add(part.Name);
             return isAssumed;
-        });
-        _commands.Add(message with { Json = json });
-        return _commands[^1];
+        }
     }
 
     public bool LeavesOut(ForeignCommand.Lacked lacked) => _leftOut.Contains(lacked.Property.Name);
 
     /// <summary>
-    /// Whether a value of a started command comes from a property. If the handler starts the same kinds of command for
-    /// no other value, any value that equals the default counts.
+    /// Whether any message may depend on a property. It does not if the handler accepts other values, and starts at
+    /// least the same messages for each.
     /// </summary>
-    public bool PassesOn(ForeignCommand.Lacked lacked, CommandTrials trials)
+    public bool PassesOn(ForeignCommand.Lacked lacked, CommandTrials trials) => _messages is not []
+        && (trials.StartedAgain() is not { } again || trials.Started(lacked).ToList() is not [_, ..] runs
+            || !again.Select(one => one.Name).SequenceEqual(_messages.Select(one => one.Name))
+            || runs.Exists(run => !AreAllIn(run, again)));
+
+    /// <summary>
+    /// Whether a trial has given each value of the real run. A value that differs even in a repetition of that run
+    /// comes from a clock or is random, and says nothing.
+    /// </summary>
+    private static bool Agree(JsonElement real, JsonElement again, JsonElement trial)
     {
-        if (_commands is [])
+        if (real.ValueKind != again.ValueKind || real.ValueKind != trial.ValueKind)
             return false;
-        var runs = trials.Started(lacked)
-            .Where(run => run.Select(one => one.Name).SequenceEqual(_commands.Select(one => one.Name))).ToList();
-        var real = _commands.ConvertAll(one => StoredJson.Parse(one.Json));
-        return runs is []
-            ? lacked.Property.Default is { } json && real.Exists(one => Contains(one, JsonElement.Parse(json)))
-            : runs.Exists(run => real.Zip(run).Any(two => !IsPartOf(two.First, StoredJson.Parse(two.Second.Json))));
+        return real.ValueKind switch
+        {
+            JsonValueKind.Object => real.EnumerateObject().All(part =>
+                again.TryGetProperty(part.Name, out var same) && trial.TryGetProperty(part.Name, out var other)
+                && Agree(part.Value, same, other)),
+            JsonValueKind.Array => real.GetArrayLength() == again.GetArrayLength()
+                && real.GetArrayLength() == trial.GetArrayLength()
+                && real.EnumerateArray().Zip(again.EnumerateArray(), trial.EnumerateArray())
+                    .All(item => Agree(item.First, item.Second, item.Third)),
+            _ => StoredJson.AreEqual(real, trial) || !StoredJson.AreEqual(real, again),
+        };
     }
 
-    private static bool Contains(JsonElement whole, JsonElement value) =>
-        StoredJson.AreEqual(whole, value) || whole.ValueKind switch
-        {
-            JsonValueKind.Object => whole.EnumerateObject().Any(part => Contains(part.Value, value)),
-            JsonValueKind.Array => whole.EnumerateArray().Any(item => Contains(item, value)),
-            _ => false,
-        };
-
-    /// <summary>Whether two values are equal, except for properties that the first lacks.</summary>
-    private static bool IsPartOf(JsonElement some, JsonElement whole) => (some.ValueKind, whole.ValueKind) switch
+    private bool AreAllIn(List<StoredMessage> trial, List<StoredMessage> again)
     {
-        (JsonValueKind.Object, JsonValueKind.Object) => some.EnumerateObject()
-            .All(part => whole.TryGetProperty(part.Name, out var same) && IsPartOf(part.Value, same)),
-        (JsonValueKind.Array, JsonValueKind.Array) => some.GetArrayLength() == whole.GetArrayLength()
-            && some.EnumerateArray().Zip(whole.EnumerateArray()).All(two => IsPartOf(two.First, two.Second)),
-        _ => StoredJson.AreEqual(some, whole),
-    };
+        var found = 0;
+        foreach (var one in trial)
+        {
+            if (found < again.Count && one.Name == again[found].Name
+                && Agree(Json(_messages[found]), Json(again[found]), Json(one)))
+                found++;
+        }
+
+        return found == again.Count;
+
+        static JsonElement Json(StoredMessage message) => StoredJson.Parse(message.Json);
+    }
 }

@@ -127,7 +127,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             var check = Watch(scope, tables.Rows.Changes.Copy(), foreign, (message, command), step);
             step(tables, command);
             tables.ThrowIfFailed();
-            check();
+            check(EntryCause.Client);
         });
     }
 
@@ -137,8 +137,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             return written;
         tables.Writes(release.ShapeOf(message.GetType()), tables.HasMetUnknown ? HiddenMark.NoneIn(message) : null);
         var stored = StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision };
-        var onStart = message is IAnyRaftCommand ? (HandlerScope.Find(Handlers) as TableScope)?.OnStart : null;
-        return (onStart?.Invoke(message, stored) ?? stored).Write();
+        return ((HandlerScope.Find(Handlers) as TableScope)?.OnStart?.Invoke(message, stored) ?? stored).Write();
     }
 
     // The code that the node calls outside of requests sees no tables.
@@ -183,7 +182,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (scope.Missing is { } caught)
             throw caught;
         tables.CheckReferences();
-        check?.Invoke();
+        check?.Invoke(cause);
         if (cause == EntryCause.Client)
         {
             CallerShapes.Check(tables, caller, own);
@@ -205,14 +204,19 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     }
 
     /// <summary>Call it before a handler. It returns the check for afterwards.</summary>
-    private Action Watch(
+    private Action<EntryCause> Watch(
         TableScope scope, RowChanges before, ForeignCommand foreign, (StoredMessage Stored, object Value) command,
         Action<TableTransaction, object> run)
     {
         var (work, started) = (scope.PendingWork, new StartedWork(scope.Tables, command.Value, foreign.Assumed));
         scope.OnStart = started.Add;
-        return () => foreign.Check(
-            scope.Tables, before, started, release.Migrations, new(scope.Tables, before, command.Stored, Try));
+        return cause =>
+        {
+            var trials = new CommandTrials(scope.Tables, before, command.Stored, Try);
+            foreign.Check(scope.Tables, before, started, release.Migrations, trials);
+            if (cause != EntryCause.Timer)
+                foreign.CheckStarted(scope.Tables, started, trials);
+        };
 
         List<StoredMessage> Try(TableTransaction tables, StoredMessage variant)
         {
@@ -284,8 +288,13 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (shapes.IsSame && message.Revision >= binding.Catalog.ActivatedAt
             && release.Format.Read("", message.Json, type).Value is { } plain)
             return plain;
-        var (json, hidden) =
-            StoredJson.Project(StoredJson.Complete(message.Json, shapes.Stored, message.Revision), shapes);
+
+        // A timer or a job cannot be sent again without a value that this release has given up.
+        var mayForgo = kind == MessageKind.Command && message.Revision != StoredJson.Present;
+        string? hidden = null;
+        var (json, _) = StoredJson.Project(
+            StoredJson.Complete(message.Json, shapes.Stored, message.Revision), shapes,
+            (_, path) => hidden ??= mayForgo && binding.Schema.Forgoes(path) ? null : path);
         var (value, problem) = hidden is null ? release.Format.Read("", json, type) : throw StoredJson.Unknown(hidden);
         return value ?? throw TableFailure.NeedsUpgrade($"this release cannot read '{message.Name}': {problem}");
     }

@@ -95,8 +95,9 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public TableFit Fit => Mismatch is null ? _applied.Binding.Fit : TableFit.Incompatible;
 
-    /// <summary>Why the release must not lead or declare, or null. The log's level can end that by rising.</summary>
-    public string? Mismatch => _applied.Binding.Mismatch ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
+    /// <summary>Why the release must not lead or declare, or null. Later entries can end that.</summary>
+    public string? Mismatch => _applied.Binding.Mismatch ?? _applied.Binding.OlderTimers.WhyRefused(_applied.Work)
+        ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
 
     /// <summary>Whether the applied log has the level <see cref="FeatureLevel.SafeDefaults"/>.</summary>
     public bool HasSafeDefaults { get; set; }

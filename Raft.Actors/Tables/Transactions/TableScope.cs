@@ -9,7 +9,7 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
 
     public TableTransaction Tables => tables;
 
-    /// <summary>Gets each command that the handler stores in a timer or a job, and returns what to store.</summary>
+    /// <summary>Gets the message of each timer, job or effect of the handler, and returns what to store.</summary>
     public Func<object, StoredMessage, StoredMessage>? OnStart { get; set; }
 
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>

@@ -71,7 +71,9 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
             ?? throw TableFailure.NeedsUpgrade("the leader's version of RaftAkka cannot read this declaration");
         var (next, differences) =
             CatalogMerge.Of(Catalog, schema with { FoundsAtOldest = tables.Binding.Release.FoundsAtOldest });
-        if (CatalogAdvice.For(differences, Catalog) is { } mismatch)
+        var mismatch = CatalogAdvice.For(differences, Catalog)
+            ?? new OlderTimers(Catalog, next, schema).WhyRefused(tables.Before.Work);
+        if (mismatch is not null)
             throw new CommandFailedException($"this release would misread the tables: {mismatch}");
         if (tables.Binding.Fit == TableFit.Fits
             && new CatalogBinding(next, tables.Binding.Release).Mismatch is { } lockedOut)

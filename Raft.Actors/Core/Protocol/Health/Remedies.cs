@@ -174,8 +174,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             + "Or end it with raft tables --cancel-job and its number; the rows that it has done stay changed.", null),
         ProblemCode.TimersBlocked => (
             "The timer stays pending, and all later ones wait behind it. Deploy a release that can run its command, or "
-            + "end it with CancelTimer. If the release lacks a property on purpose, name that with Unrelated.",
-            null),
+            + "end it with CancelTimer. If the release lacks a property on purpose, name that with Unrelated, or "
+            + "drop it and activate the drop.", null),
         ProblemCode.EffectsFailing => (
             "Remove the cause, and they succeed by themselves. The group's page can retry them now, or give them up.",
             null),

@@ -106,6 +106,7 @@ public sealed class ForeignCommandSpecs : TableBench
     [Fact]
     public void An_older_timer_waits_until_its_row_would_replace_no_value()
     {
+        DeployNew();
         DeployOld();
         Do(() => Machine.Later(new Save<OldPatient>(1, new("Anna", []))));
         var patients = DeployNew();

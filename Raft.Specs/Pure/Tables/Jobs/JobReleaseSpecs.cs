@@ -63,7 +63,7 @@ public sealed class JobReleaseSpecs : JobBench
     [Fact]
     public void It_runs_if_the_release_has_given_that_property_up()
     {
-        Do(() => Machine.Later(new NewPrice(7, "EUR")));
+        Do(() => Machine.Later(new NewPrice(7, "USD")));
         DeployOld(["items.Currency", "command:price.Currency"]);
 
         Tick();

@@ -2,51 +2,46 @@ using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables.Jobs;
 
-/// <summary>A timer from before a property runs with its default, unless that would replace a stored value.</summary>
+/// <summary>No timer replaces a stored value by a default that nobody has chosen or accepted.</summary>
 public sealed class OlderTimerSpecs : JobBench
 {
     private const string Line = "AcceptDefault(\"command:expire.Reason\")";
 
     private RaftTable<int, Booking> _bookings = null!;
 
-    public OlderTimerSpecs() => Deploy<OldBooking>((release, bookings) =>
-    {
-        release.On((OldBook _) => true);
-        release.Does((OldExpire _) => bookings.Set(1, new(IsOpen: false)));
-        release.Does((Archive _) => { });
-    });
-
-    [Theory]
-    [InlineData("")]
-    [InlineData(null)]
-    public void It_fills_in_a_value_that_nobody_has_set(string? unset)
-    {
-        Do(() => Machine.Later(new OldExpire()));
-        DeployNew(new(true, unset));
-
-        Tick();
-
-        Assert.Equal(new(false, "timeout"), Read(() => _bookings[1]));
-    }
+    public OlderTimerSpecs() => DeployOld();
 
     [Fact]
-    public void It_replaces_a_stored_value_only_in_a_release_that_has_accepted_its_default()
+    public void A_release_that_gives_pending_timers_a_default_must_accept_it()
     {
         Do(() => Machine.Later(new OldExpire()));
-        DeployNew(new(true, "on hold"));
+        Deploy<Booking>((release, _) => DeclareNew(release));
 
-        Assert.Contains(Line, Record.Exception(Tick).Message);
-        Assert.Equal(new(true, "on hold"), Read(() => _bookings[1]));
+        Assert.EndsWith(Line + ";", Engine.Mismatch);
+        Assert.Contains(Line, Fails(() => Commit(Engine.Declaration)));
         DeployNew(new(true, "on hold"), accepts: "command:expire.Reason");
         Tick();
 
         Assert.Equal(new(false, "timeout"), Read(() => _bookings[1]));
     }
 
+    [Theory]
+    [InlineData("on hold")]
+    [InlineData("")]
+    [InlineData(null)]
+    public void A_timer_that_the_old_release_starts_after_that_check_waits_instead_of_replacing_a_value(string? stored)
+    {
+        StartLate(new OldExpire());
+        DeployNew(new(true, stored));
+
+        Assert.Contains(Line, Record.Exception(Tick).Message);
+        Assert.Equal(new(true, stored), Read(() => _bookings[1]));
+    }
+
     [Fact]
     public void A_timer_that_restarts_itself_runs_on_and_still_lacks_the_property()
     {
-        Do(() => Machine.Later(new OldExpire(Rounds: 2)));
+        StartLate(new OldExpire(Rounds: 2));
         DeployNew(new(true, "on hold"));
 
         Tick();
@@ -56,37 +51,50 @@ public sealed class OlderTimerSpecs : JobBench
     }
 
     [Fact]
-    public void It_does_not_pass_its_default_on_under_another_name()
+    public void An_old_client_can_start_timers_and_effects_that_get_nothing_from_what_it_lacks()
     {
-        Do(() => Machine.Later(new OldExpire()));
-        DeployNew(new(true), then: expire => new Archive(expire.Reason.ToUpperInvariant()));
-
-        Assert.Contains("the timer that it starts could erase", Record.Exception(Tick).Message);
-    }
-
-    [Fact]
-    public void An_old_client_can_start_timers_that_get_nothing_from_what_it_lacks()
-    {
-        DeployNew(new(true), starts: book => book.Note == "none" ? new Archive("old") : null);
-
-        Assert.True(Send(new OldBook()));
-        Assert.Equal(1, Pending.TimerCount);
-    }
-
-    [Fact]
-    public void It_cannot_start_one_with_the_default_even_if_its_handler_rejects_all_other_values()
-    {
-        Func<Book, IRaftCommand?>[] handlers =
+        Action<Book>[] handlers =
         [
-            book => new Expire(Reason: book.Note),
-            book => new Archive($"{book.Note.Length}"),
-            book => book.Note == "none" ? new Archive(book.Note) : throw new CommandFailedException("no such note"),
+            _ => Machine.Later(new Archive($"{Guid.NewGuid()}")),
+            _ => Machine.Emits(new Notify("booked")),
+            book =>
+            {
+                if (book.Label != "none")
+                    Machine.Emits(new Notify(book.Label));
+                Machine.Later(new Archive());
+            },
         ];
         foreach (var starts in handlers)
         {
             DeployNew(new(true), starts: starts);
-            Assert.Contains("the timer that it starts could erase", NeedsUpgrade(() => Send(new OldBook())));
-            DeployNew(new(true), starts: starts, accepts: "command:book.Note");
+            Assert.True(Send(new OldBook()));
+        }
+
+        // That command has always had its own label, so the handler has given it.
+        Assert.Contains("\"Label\"", System.Text.Encoding.UTF8.GetString(Pending.Timers.Min!.Command.Span));
+    }
+
+    [Fact]
+    public void It_cannot_start_one_that_may_depend_on_the_default_unless_the_release_accepts_that()
+    {
+        Action<Book>[] handlers =
+        [
+            book => Machine.Later(new Expire(Reason: book.Label)),
+            book => Machine.Later(new Archive($"{book.Label.Length}")),
+            book => Machine.Emits(new Notify(book.Label)),
+            book => Machine.Later(new Archive(book.Label == "none" ? "old" : throw new CommandFailedException("no"))),
+            book =>
+            {
+                Machine.Later(new Archive(book.Label == "none" ? "basic" : "gold"));
+                if (book.Label != "none")
+                    Machine.Later(new Archive("welcome"), name: "another");
+            },
+        ];
+        foreach (var starts in handlers)
+        {
+            DeployNew(new(true), starts: starts);
+            Assert.Contains("the timer or effect that it starts could erase", NeedsUpgrade(() => Send(new OldBook())));
+            DeployNew(new(true), starts: starts, accepts: "command:book.Label");
             Assert.True(Send(new OldBook()));
         }
     }
@@ -99,30 +107,49 @@ public sealed class OlderTimerSpecs : JobBench
         "names no property of a command that has a default",
         Record.Exception(() => DeployNew(new(true), accepts: path)).Message);
 
-    private void DeployNew(
-        Booking row, string? accepts = null, Func<Book, IRaftCommand?>? starts = null,
-        Func<Expire, IRaftCommand>? then = null)
+    /// <summary>Starts a timer in a rollback, when the catalog has the new properties already.</summary>
+    private void StartLate(OldExpire expire)
     {
-        _bookings = Deploy<Booking>((release, bookings) =>
+        DeployNew(new(true));
+        DeployOld();
+        Do(() => Machine.Later(expire));
+    }
+
+    private void DeployOld() => Deploy<OldBooking>((release, _) =>
+    {
+        release.On((OldBook _) => true);
+        release.Does((OldExpire _) => { });
+        release.Does((Archive _) => { });
+        release.Runs((Notify _) => { });
+    });
+
+    private void DeployNew(Booking row, string? accepts = null, Action<Book>? starts = null)
+    {
+        _bookings = Deploy<Booking>((release, _) =>
         {
             if (accepts is not null)
                 release.Accepts(accepts);
-            release.On((Book book) =>
-            {
-                if (starts!(book) is { } timer)
-                    release.Later(timer);
-                return true;
-            });
-            release.Does((Expire expire) =>
-            {
-                if (expire.Rounds > 0 || then is not null)
-                    release.Later(then?.Invoke(expire) ?? expire with { Rounds = expire.Rounds - 1 });
-                else
-                    bookings.Set(1, new(IsOpen: false, expire.Reason));
-            });
-            release.Does((Archive _) => { });
+            DeclareNew(release, starts);
         });
         Load(_bookings, 1, _ => row);
+    }
+
+    private void DeclareNew(OpenTables release, Action<Book>? starts = null)
+    {
+        release.On((Book book) =>
+        {
+            starts!(book);
+            return true;
+        });
+        release.Does((Expire expire) =>
+        {
+            if (expire.Rounds > 0)
+                release.Later(expire with { Rounds = expire.Rounds - 1 });
+            else
+                _bookings.Set(1, new(IsOpen: false, expire.Reason));
+        });
+        release.Does((Archive _) => { });
+        release.Runs((Notify _) => { });
     }
 
     private sealed record OldBooking(bool IsOpen);
@@ -133,7 +160,7 @@ public sealed class OlderTimerSpecs : JobBench
     private sealed record OldBook : IRaftCommand<bool>;
 
     [RaftType("book")]
-    private sealed record Book(string Note = "none") : IRaftCommand<bool>;
+    private sealed record Book(string Label = "none") : IRaftCommand<bool>;
 
     [RaftType("expire")]
     private sealed record OldExpire(int Rounds = 0) : IRaftCommand;
@@ -142,5 +169,8 @@ public sealed class OlderTimerSpecs : JobBench
     private sealed record Expire(int Rounds = 0, string Reason = "timeout") : IRaftCommand;
 
     [RaftType("archive")]
-    private sealed record Archive(string Label) : IRaftCommand;
+    private sealed record Archive(string Label = "old") : IRaftCommand;
+
+    [RaftType("notify")]
+    private sealed record Notify(string Text) : IRaftEffect;
 }

@@ -30,7 +30,7 @@ internal static class ProgramMutants
         Of("a timer's default replaces a value", nameof(TableHandlers),
             "cause is EntryCause.Client or EntryCause.Timer", "cause is EntryCause.Client"),
         Of("a default becomes a chosen value in a timer", nameof(StartedWork),
-            "return _commands[^1];", "return message;"),
+            "return isAssumed;", "return isAssumed && part.Since < 0;"),
         Of("an old sender's default replaces a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?"),
         OfCopies("a copied row loses a hidden value", nameof(RecordOrigins),

@@ -30,8 +30,8 @@ internal static class RolloutMutants
             "Ignored is null ? []", "Ignored is not \"\" ? []") { Spec = Simulated },
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?") { Spec = Simulated },
-        new("rollouts: an older timer cannot fill in a new value", nameof(ForeignCommand),
-            "IsStored && one.IsUnset", "!IsStored && one.IsUnset") { Spec = nameof(OlderTimerSpecs) },
+        new("rollouts: a release gives pending timers a default", nameof(OlderTimers),
+            "_gained.Count == 0", "_gained.Count >= 0") { Spec = nameof(OlderTimerSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
             "UnseenValues.Mark(reply, [.. tables.Hidden.Names])", "reply") { Spec = Simulated },
     ];

@@ -26,21 +26,21 @@ internal sealed class DeferredEdits(EngineCluster cluster, ProgramCallers caller
 
     /// <summary>Follows the edits through an entry.</summary>
     /// <exception cref="CheckFailed">An edit arrives twice.</exception>
-    public static PlainModel After(PlainModel model, TableResult result, ReleasePlan leader, Action<string> note)
+    public static PlainModel After(PlainModel model, TableResult result, GeneratedMachine build, Action<string> note)
     {
+        var (leader, isTimer) = (build.Plan, result.Cause.Cause == EntryCause.Timer);
         foreach (var (token, route) in HopsIn(result))
         {
             var edit = model.Deferred.GetValueOrDefault(token) ?? throw new CheckFailed($"the edit {token} is over");
             var patch = new JsonObject(
-                from given in edit.Patch
+                from given in isTimer ? WithAccepted(edit.Patch, build) : edit.Patch
                 where !leader.Forgone.Contains(ReleasePlan.NameInRow(given.Key))
                 select KeyValuePair.Create(given.Key, given.Value?.DeepClone()));
             model = model with { Deferred = model.Deferred.SetItem(token, edit with { Patch = patch }) };
             if (route != 0)
                 continue;
-            var way = result.Cause.Cause == EntryCause.Timer ? "timer" : "job";
             var lacks = leader.Patch.Parts.Any(part => !patch.ContainsKey(part.Name));
-            note($"an edit by a {way}{(lacks ? " that lacks a value" : "")}");
+            note($"an edit by a {(isTimer ? "timer" : "job")}{(lacks ? " that lacks a value" : "")}");
             model = Arrived(model, edit.Key, patch, leader) with { Deferred = model.Deferred.Remove(token) };
         }
 
@@ -63,7 +63,11 @@ internal sealed class DeferredEdits(EngineCluster cluster, ProgramCallers caller
         callers.Send(
             "defer", GeneratedRelease.ObjectOf(json, isJob ? sender.DeferToJob : sender.Defer),
             isJob ? typeof(RaftJob) : typeof(bool),
-            (model, _) => model with { Deferred = model.Deferred.Add(token, new(key, patch)) });
+            (model, _) => model with
+            {
+                Deferred =
+                    model.Deferred.Add(token, new(key, isJob ? patch : WithAccepted(patch, cluster.Leader.Machine))),
+            });
     }
 
     /// <summary>Fires a timer. A waiting one holds up the others, so sometimes it is cancelled.</summary>
@@ -99,21 +103,23 @@ internal sealed class DeferredEdits(EngineCluster cluster, ProgramCallers caller
         .Select(JobRecord.Of).Where(job => job is { Order.Name: not GeneratedMachine.Sweep.Name })
         .Aggregate(jobs, (ids, job) => job!.HasEnded ? ids.Remove(job.Order.Id) : ids.Add(job.Order.Id));
 
-    /// <summary>The default of a property that the sender lacks may only fill in what nobody has set.</summary>
     private static PlainModel Arrived(PlainModel model, int key, JsonObject patch, ReleasePlan leader)
     {
         if (leader.Row.View(model.RowFor(leader, key)) is not { } row)
             return model;
-        var filled = patch.DeepClone().AsObject();
-        foreach (var lacked in leader.Patch.Parts.Where(part => !patch.ContainsKey(part.Name)))
-        {
-            var own = leader.Row.Parts.First(part => part.Name == ReleasePlan.NameInRow(lacked.Name));
-            if (row[own.Name] is null || JsonNode.DeepEquals(row[own.Name], JsonNode.Parse(own.FirstDefault!)))
-                filled[lacked.Name] = JsonNode.Parse(lacked.Default!);
-        }
-
-        ReleasePlan.Apply(filled, row);
+        ReleasePlan.Apply(patch, row);
         return model.Set(leader, leader, key, row);
+    }
+
+    /// <summary>A default that the leader's build has accepted counts as given.</summary>
+    private static JsonObject WithAccepted(JsonObject patch, GeneratedMachine leader)
+    {
+        var whole = patch.DeepClone().AsObject();
+        foreach (var part in leader.Plan.Patch.Parts.Where(part => leader.Accepted.Any(path => Names(path, part))))
+            whole.TryAdd(part.Name, JsonNode.Parse(part.Default!));
+        return whole;
+
+        static bool Names(string path, Part part) => path.EndsWith($".Patch.{part.Name}", StringComparison.Ordinal);
     }
 
     private static IEnumerable<(int Token, int Route)> HopsIn(TableResult result) =>

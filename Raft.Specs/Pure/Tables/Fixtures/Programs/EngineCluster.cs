@@ -22,9 +22,9 @@ internal sealed class EngineCluster : SimulatedEngines<GeneratedMachine, PlainMo
     /// <summary>The node restarts with a build.</summary>
     public void Start(
         Node node, GeneratedRelease release, Flaw flaw, bool lacksNotes = false,
-        string[]? revived = null) => Start(node, () =>
+        ILookup<string, string>? lines = null) => Start(node, () =>
     {
-        var machine = new GeneratedMachine(release, flaw, lacksNotes, revived);
+        var machine = new GeneratedMachine(release, flaw, lacksNotes, lines);
         machine.Engine.Migrations.Build = (10 * release.Number) + (int)flaw;
         return machine;
     });

@@ -18,7 +18,8 @@ internal sealed class GeneratedMachine : RaftTableMachine
     private readonly RaftTable _rows;
     private readonly RaftTable<int, int> _even, _odd, _limits;
 
-    public GeneratedMachine(GeneratedRelease release, Flaw flaw, bool lacksNotes = false, string[]? revived = null)
+    public GeneratedMachine(
+        GeneratedRelease release, Flaw flaw, bool lacksNotes = false, ILookup<string, string>? lines = null)
     {
         (_release, Flaw, var plan) = (release, flaw, release.Plan);
         _rows = (RaftTable)Call(nameof(Rows), [KeyTypeOf(plan), release.Row])!;
@@ -34,7 +35,8 @@ internal sealed class GeneratedMachine : RaftTableMachine
         if (plan.Version - (plan.HasStep ? 1 : 0) is > 1 and var complete)
             Succeeds(complete);
         Array.ForEach(release.Unrelated, Unrelated);
-        Array.ForEach(revived ?? [], Revive);
+        Array.ForEach([.. lines?[nameof(Revive)] ?? []], Revive);
+        Array.ForEach(Accepted = [.. lines?[nameof(AcceptDefault)] ?? []], AcceptDefault);
         Array.ForEach(release.Drops, path => Drop(plan.Version, path));
         Array.ForEach(release.FirstDefaults, line => FirstDefault(line.Path, line.Value));
         if (plan.Edit == Edit.Drop && release.Drops is [])
@@ -49,6 +51,9 @@ internal sealed class GeneratedMachine : RaftTableMachine
     }
 
     public Flaw Flaw { get; }
+
+    /// <summary>The paths whose defaults it has accepted.</summary>
+    public string[] Accepted { get; }
 
     public GeneratedRelease Release => _release;
 

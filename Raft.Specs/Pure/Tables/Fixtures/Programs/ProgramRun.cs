@@ -184,19 +184,31 @@ internal sealed class ProgramRun
     /// <summary>All nodes get a build. If it may need lines, it gets those that its refusal names.</summary>
     private void Deploy(GeneratedRelease release, Flaw flaw = Flaw.None, bool lacksNotes = false)
     {
-        StartAll([]);
-        if (_cluster.Leader.Engine.Mismatch is not { } why || !MayNeedLine(why)
-            || Regex.Matches(why, """Revive\("(.+?)"\)""") is not { Count: > 0 } lines)
-            return;
-        StartAll([.. lines.Select(line => line.Groups[1].Value)]);
-        Note("a release that revives a name");
+        List<Match> lines = [];
+        do
+        {
+            StartAll();
+        }
+        while (AddsLines());
 
-        void StartAll(string[] revived)
+        bool AddsLines()
+        {
+            var why = _cluster.Leader.Engine.Mismatch ?? "";
+            var named = Regex.Matches(why, """(Revive|AcceptDefault)\("(.+?)"\)""")
+                .Where(line => line.Groups[1].Value != "Revive" || MayNeedLine(why))
+                .ExceptBy(lines.Select(line => line.Value), line => line.Value).ToList();
+            named.ForEach(line => Note($"a release with the line {line.Groups[1]}"));
+            lines.AddRange(named);
+            return named.Count > 0;
+        }
+
+        void StartAll()
         {
             // Relations change the catalog often, and replaying that is slow. The crashes still do it.
             foreach (var node in _relations is null ? [] : _cluster.Nodes)
                 EngineCluster.Snapshot(node);
-            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes, revived));
+            var paths = lines.ToLookup(line => line.Groups[1].Value, line => line.Groups[2].Value);
+            Array.ForEach(_cluster.Nodes, node => _cluster.Start(node, release, flaw, lacksNotes, paths));
             Settle();
         }
     }

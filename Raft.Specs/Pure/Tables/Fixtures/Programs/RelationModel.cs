@@ -34,7 +34,7 @@ internal sealed class RelationModel(GeneratedMachine leader, TableResult result,
             next = next.Sweeps.Aggregate(next, Step);
         foreach (var jobs in Meta(MetaKind.Jobs))
             next = WithJobs(next, TableJob.ReadAll(jobs));
-        next = DeferredEdits.After(next, result, Plan, note) with
+        next = DeferredEdits.After(next, result, leader, note) with
         {
             DeferredJobs = DeferredEdits.JobsAfter(next.DeferredJobs, result),
         };
