@@ -33,7 +33,7 @@ internal static class TestVerb
     {
         var verb = ToolVerb.Listed("test", "raft test", "raft test --all", "raft test DocsSpecs CommandLineSpecs");
         var all = verb.Flag("--all", "Run all specs, also the long ones");
-        var ci = verb.Flag("--ci", "As --all, but run only the last release and the mutants of changed files");
+        var ci = verb.Flag("--ci", "As --all, but with fewer seeds, and only the mutants of changed files");
         var words = verb.Words("NAME", "Parts of the names of specs. Options after them go to dotnet test");
         return verb.Runs(line => LongRun.Run(
             "test", stop => Test(words(line), all(line) ? Size.All : ci(line) ? Size.Ci : Size.Quick, stop)));

@@ -36,7 +36,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
             Succeeds(complete);
         Array.ForEach(release.Unrelated, Unrelated);
         Array.ForEach([.. lines?[nameof(Revive)] ?? []], Revive);
-        Array.ForEach(Accepted = [.. lines?[nameof(AcceptDefault)] ?? []], AcceptDefault);
+        Array.ForEach([.. lines?[nameof(AcceptDefault)] ?? []], AcceptDefault);
         Array.ForEach(release.Drops, path => Drop(plan.Version, path));
         Array.ForEach(release.FirstDefaults, line => FirstDefault(line.Path, line.Value));
         if (plan.Edit == Edit.Drop && release.Drops is [])
@@ -53,7 +53,7 @@ internal sealed class GeneratedMachine : RaftTableMachine
     public Flaw Flaw { get; }
 
     /// <summary>The paths whose defaults it has accepted.</summary>
-    public string[] Accepted { get; }
+    public IEnumerable<string> Accepted => Engine.Schema.AcceptedDefaults;
 
     public GeneratedRelease Release => _release;
 

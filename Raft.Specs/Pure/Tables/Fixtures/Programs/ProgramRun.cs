@@ -101,6 +101,8 @@ internal sealed class ProgramRun
         Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}", .. RelationCallers.EditsOf(next.Plan)]);
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Data.Entries).Version < old.Plan.Version);
         (_mayHaveMissedOld, _mayBeMisled, _linesOfOld) = (false, false, LinesFor(old.Plan, next.Plan));
+        if (_deferred is not null && next.Plan.Edit == Edit.AddProperty && _random.Next(2) == 0)
+            Deploy(next);                       // before any of the older timers has fired
         for (var left = StepsOfARollout; left > 0; left--)
         {
             if (_relations is not null && _random.Next(4) == 0)
@@ -120,6 +122,12 @@ internal sealed class ProgramRun
         Complete(old, next);
         if (_relations is not null)
             Complete(_relations);
+
+        // The next release often meets a pending timer or job of this one.
+        if (_deferred is null || _random.Next(3) == 0)
+            return;
+        _deferred.Send(next, _random.Next(ProgramCallers.Keys));
+        _cluster.Commit();
     }
 
     /// <summary>Until the switch, the old release can return to all nodes.</summary>
