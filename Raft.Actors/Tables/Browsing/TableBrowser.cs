@@ -70,8 +70,9 @@ internal static class TableBrowser
             $"This is no value of {name}, whose values are {string.Join(", ", columns.Select(TypeOf))}.");
         var prefix = new CompactWriter().Number(index.Id);
         if (!index.Is(IndexKind.Words))
-            return values.Zip(columns)
-                .Aggregate(prefix, (to, one) => IndexValues.Write(to, index, one.First, one.Second)).Written.ToArray();
+            return values.Take(columns.Length).Index()
+                .Aggregate(prefix, (to, one) => IndexValues.Write(to, index, one.Item, columns, one.Index))
+                .Written.ToArray();
         return values[0].ValueKind == JsonValueKind.String && IndexedText.WordsOf(TextOf(values[0])) is [var word]
             ? prefix.TextKey(word).Written.ToArray()
             : throw new FormatException($"The index {name} has words. Type exactly one.");

@@ -56,9 +56,15 @@ internal sealed record TableIndex(
 
     public bool Is(IndexKind kind) => (Kind & kind) != 0;
 
-    /// <summary>Whether it folds the case of a value with this shape.</summary>
-    public bool Folds(Shape value) =>
-        Is(IndexKind.IgnoresCase | IndexKind.Words) && value is { Kind: ShapeKind.Atom, Type: nameof(String) };
+    /// <summary>The position of the one value whose case it folds, or -1. The earlier ones are its scope.</summary>
+    /// <param name="values">The shapes of all its values, or of the last ones.</param>
+    public int FoldedIn(ReadOnlySpan<Shape> values)
+    {
+        var at = Is(IndexKind.IgnoresCase | IndexKind.Words) ? values.Length - 1 : -1;
+        while (at >= 0 && values[at] is not { Kind: ShapeKind.Atom, Type: nameof(String) })
+            at--;
+        return at;
+    }
 
     /// <summary>Whether it keeps all rules of another index of the same values.</summary>
     public bool Enforces(TableIndex other) =>
@@ -87,7 +93,7 @@ internal sealed record TableIndex(
     /// <summary>Whether its table in a root has all its values, and those have an order.</summary>
     public bool Fits(Shape root) => !Table.Contains(':', StringComparison.Ordinal)
         && ValuesIn(root.Find(Table)).All(value => value is not null && KeyBytes.Supports(value)
-            && (!Is(IndexKind.Words) || (Columns.Length == 1 && Folds(value))))
+            && (!Is(IndexKind.Words) || (Columns.Length == 1 && FoldedIn([value]) == 0)))
         && FitsParent(root);
 
     /// <summary>Whether it is no reference, or one whose values have the bytes of their parent's keys.</summary>

@@ -204,17 +204,20 @@ internal sealed class SharedIndexes
         // Most functions pass the value on, and the bytes of these types do not depend on their property.
         if (old is string or int or long or Guid or DateOnly && old.Equals(next))
             return true;
-        var (before, after) = (ShapeIn(_former), ShapeIn(_table));
         return column == 0 && index.Is(IndexKind.Items)
-            ? ItemsOf(_former, old, before).SetEquals(ItemsOf(_table, next, after))
-            : _former.BytesOf(old, before, index).SequenceEqual(_table.BytesOf(next, after, index));
+            ? ItemsOf(_former, old).SetEquals(ItemsOf(_table, next))
+            : BytesOf(_former, old).SequenceEqual(BytesOf(_table, next));
 
-        Shape ShapeIn(TableAccess table) => index.ValuesIn(table.Shape).ElementAt(column)!;
+        ReadOnlySpan<byte> BytesOf(TableAccess table, object? value)
+        {
+            Shape[] rest = [.. index.ValuesIn(table.Shape).Skip(column).OfType<Shape>()];
+            return table.BytesOf(value, rest[0], index.FoldedIn(rest));
+        }
 
-        HashSet<string> ItemsOf(TableAccess table, object? items, Shape shape) =>
+        HashSet<string> ItemsOf(TableAccess table, object? items) =>
         [
             .. from object? item in (IEnumerable?)items ?? Array.Empty<object>()
-               select Convert.ToBase64String(table.BytesOf(item, shape, index)),
+               select Convert.ToBase64String(BytesOf(table, item)),
         ];
     }
 

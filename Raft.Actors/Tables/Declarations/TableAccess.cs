@@ -172,11 +172,11 @@ internal sealed class TableAccess(
     /// <summary>The <see cref="KeyBytes"/> of a bound.</summary>
     /// <param name="bound">The bound.</param>
     /// <param name="own">The shape of what it is compared with. A property can give an enum other names.</param>
-    /// <param name="index">The index that it is for, or null.</param>
+    /// <param name="folded">The position of the part whose case is folded, which is 0 for a lone string.</param>
     /// <param name="values">Gets the start of the bound and of each value in it that is not null.</param>
     public ReadOnlySpan<byte> BytesOf(
-        object? bound, Shape own, TableIndex? index, List<(int Start, Shape Shape)>? values = null) =>
-        WriteBound(new CompactWriter(), bound, own, index, values).Written.Span;
+        object? bound, Shape own, int folded, List<(int Start, Shape Shape)>? values = null) =>
+        WriteBound(new CompactWriter(), bound, own, folded, values).Written.Span;
 
     /// <summary>Reads the first of a row's values in an index.</summary>
     public object ValueOf(TableTransaction tables, TableIndex index, IndexValue value)
@@ -273,12 +273,12 @@ internal sealed class TableAccess(
     }
 
     private CompactWriter WriteBound(
-        CompactWriter to, object? value, Shape own, TableIndex? index, List<(int, Shape)>? values)
+        CompactWriter to, object? value, Shape own, int folded, List<(int, Shape)>? values)
     {
         if (value is null)
             return to.Byte(KeyBytes.Null);
         values?.Add((to.Written.Length, own));
-        if (index?.Folds(own) == true)
+        if (folded == 0 && own.Kind == ShapeKind.Atom)
             return to.TextKey(IndexedText.Fold((string)value));
         if (own.Kind == ShapeKind.Atom)
             return to.UsualKey(value, own)
@@ -287,8 +287,8 @@ internal sealed class TableAccess(
         if (own.Kind == ShapeKind.Enum)
             return to.Characters(own.Parts.FirstOrDefault(one => one.CodeName == $"{value}")?.Name ?? $"{value}")
                 .Byte(0);
-        foreach (var (member, part) in StoredRecord.Of(value.GetType()).Members.Zip(own.Parts))
-            WriteBound(to, member.Field.GetValue(value), part, index, values);
+        foreach (var (at, (member, part)) in StoredRecord.Of(value.GetType()).Members.Zip(own.Parts).Index())
+            WriteBound(to, member.Field.GetValue(value), part, at == folded ? 0 : -1, values);
         return to;
     }
 

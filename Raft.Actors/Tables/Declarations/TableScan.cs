@@ -71,21 +71,22 @@ internal sealed record TableScan
     {
         if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
             return WithWords((string)bound.Value, endsOpen: bound.Kind == BoundKind.StartingWith);
+        var folded = _index?.FoldedIn(Rest.AsSpan()) ?? -1;
         if (bound.Kind == BoundKind.StartingWith)
-            return Within([.. Fixed, .. _table.BytesOf(bound.Value, Rest[0], _index)[..^1]]);
+            return Within([.. Fixed, .. _table.BytesOf(bound.Value, Rest[0], folded)[..^1]]);
 
         // One value begins with a byte that tells it from null, and the rest of a tuple does not.
         byte[] notNull = Rest.Length == 1 ? [.. Fixed, KeyBytes.NotNull] : Fixed;
         var parts = Rest is [var tuple] ? tuple.Parts : Rest;
         if (bound.Kind == BoundKind.Under)
         {
-            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0], _index)];
+            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0], folded)];
             return Within(first) with { Fixed = first, Rest = parts[1..], MayRepeat = MayRepeat && IsInItem };
         }
 
         var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
         var values = new List<(int Start, Shape Shape)>();
-        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, _index, values)[1..]];
+        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, folded, values)[1..]];
         var gaps = values.Skip(Rest.Length == 1 ? 0 : 1)
             .Select(value => GapBelow(at, notNull.Length - 1 + value.Start, value.Shape));
         return bound.Kind switch

@@ -33,10 +33,11 @@ internal readonly record struct IndexValues(ReadOnlyMemory<byte> Key, JsonElemen
         others is [] ? values : Array.FindAll(values, value => Array.BinarySearch(others, value) < 0);
 
     /// <summary>Writes one value as an index has it.</summary>
-    public static CompactWriter Write(CompactWriter to, TableIndex index, JsonElement value, Shape shape) =>
-        index.Folds(shape) && !IsNull(value)
+    public static CompactWriter Write(
+        CompactWriter to, TableIndex index, JsonElement value, Shape[] columns, int column) =>
+        index.FoldedIn(columns) == column && !IsNull(value)
             ? to.TextKey(IndexedText.Fold(KeyBytes.Read<string>(value)))
-            : to.Key(value, shape);
+            : to.Key(value, columns[column]);
 
     /// <summary>Whether another state of the row has the same JSON in all columns. That is quick to see.</summary>
     public bool IsUnchanged(IndexValues next, TableIndex index)
@@ -90,7 +91,7 @@ internal readonly record struct IndexValues(ReadOnlyMemory<byte> Key, JsonElemen
             var value = at == 0 ? first : ValueOf(index, at);
             hasNull |= IsNull(value);
             hasUnnamed |= KeyBytes.HasUnnamedEnum(value, columns[at]);
-            Write(to, index, value, columns[at]);
+            Write(to, index, value, columns, at);
         }
 
         return new(to.Written.ToArray(), first, hasNull, hasUnnamed);

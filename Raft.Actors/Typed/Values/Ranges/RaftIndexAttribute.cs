@@ -40,8 +40,8 @@ public sealed class RaftIndexAttribute : Attribute
     public bool UniqueInShard { get; init; }
 
     /// <summary>
-    /// Whether the strings of a table's index are compared without their case, in searches and for
-    /// <see cref="Unique"/>. It uses Unicode's case folding, and no culture.
+    /// Whether the last string of a table's index is compared without its case, in searches and for
+    /// <see cref="Unique"/>, by Unicode's case folding and no culture. Earlier strings, such as a tenant, keep theirs.
     /// </summary>
     public bool IgnoreCase { get; init; }
 

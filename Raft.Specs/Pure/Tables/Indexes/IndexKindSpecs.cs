@@ -84,6 +84,23 @@ public sealed class IndexKindSpecs : TableBench
     }
 
     [Fact]
+    public void A_compound_index_ignores_only_the_case_of_its_last_string()
+    {
+        var members = Deploy<Member>();
+        Load(members, 2, key => new(key == 1 ? "acme" : "Acme", "Boss@x"));
+
+        Assert.Equal([2], Keys(() => Range().Under("Acme")));
+        Assert.Equal([1], Keys(() => Range().At(("acme", "BOSS@X", 0))));
+        Assert.Equal([2], Keys(() => Range().Under("Acme").At(("BOSS@X", 0))));
+        Assert.Equal([2], Keys(() => Range().Under("Acme").Under("BOSS@X")));
+        Assert.Empty(Keys(() => Range().Under("ACME")));
+        Assert.Contains("same values as 2", Fails(() => Do(() => members.Set(3, new("Acme", "boss@X")))));
+
+        RaftRange<(string, string, int), RaftItem<int, Member>> Range() =>
+            members.Seek(member => member.Tenant, member => member.Email, member => member.Year);
+    }
+
+    [Fact]
     public void A_nested_property_has_an_index_that_omits_the_rows_without_its_record()
     {
         var people = Deploy<Person>();
@@ -173,6 +190,9 @@ public sealed class IndexKindSpecs : TableBench
     private sealed record User(string Email);
 
     private sealed record Caseless([RaftIndex(Unique = true, IgnoreCase = true)] string Email);
+
+    [RaftIndex(nameof(Tenant), nameof(Email), nameof(Year), Unique = true, IgnoreCase = true)]
+    private sealed record Member(string Tenant, string Email, int Year = 0);
 
     private sealed record Address(string City);
 

@@ -16,7 +16,7 @@ internal static class ProgramMutants
         Of("the copy misses a write", nameof(TableHandlers),
             "MigrationCopy.In(release, tables)?.Follow(otherBytes);", ""),
         Of("an index that ignores case keeps it", nameof(IndexValues),
-            "index.Folds(shape) && !IsNull(value)", "index.Folds(shape) && index.Id < 0"),
+            "== column && !IsNull(value)", "== column && index.Id < 0"),
 
         // A job visits no row twice, and no new orphan is visible.
         Of("each step of a job begins with its first row", nameof(VisitedRows),
