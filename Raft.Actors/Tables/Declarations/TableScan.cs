@@ -9,6 +9,9 @@ namespace Raft.Actors.Machines;
 /// <summary>A range of a table or of one of its indexes, with its bounds as <see cref="KeyBytes"/>.</summary>
 internal sealed record TableScan
 {
+    /// <summary>The most entries of an <see cref="OpenEnd"/> that a search sorts by key.</summary>
+    private const int MaxSorted = 10_000;
+
     private readonly TableAccess _table;
     private readonly TableTransaction _tables;
     private readonly RowChanges _asOf;
@@ -57,6 +60,18 @@ internal sealed record TableScan
     /// <summary>The prefixes of the further words that a row must have.</summary>
     private ImmutableArray<byte[]> Words { get; init; } = [];
 
+    /// <summary>Beside whole words: the entries with the beginning of a word, of which a row must have one.</summary>
+    private TableScan? OpenEnd { get; init; }
+
+    /// <summary>The <see cref="IndexedText.RunsOf"/> the search, which a row's text must have.</summary>
+    private ImmutableArray<string> Runs { get; init; } = [];
+
+    /// <summary>Whether only its row says if an entry counts.</summary>
+    private bool ChecksRows => MayRepeat || OpenEnd is not null || !Runs.IsEmpty;
+
+    /// <summary>The <see cref="FirstEntryOf"/> each row that it has checked, by key. Those rows are paid for.</summary>
+    private Dictionary<string, byte[]?> Checked { get; init; } = [];
+
     /// <summary>The range before a token or a skip has left out its beginning, or null.</summary>
     private TableScan? Whole { get; init; }
 
@@ -67,47 +82,16 @@ internal sealed record TableScan
 
     private string Order => _index?.Order ?? "";
 
-    public TableScan Narrow(RangeBound bound)
-    {
-        if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
-            return WithWords((string)bound.Value, endsOpen: bound.Kind == BoundKind.StartingWith);
-        var folded = _index?.FoldedIn(Rest.AsSpan()) ?? -1;
-        if (bound.Kind == BoundKind.StartingWith)
-            return Within([.. Fixed, .. _table.BytesOf(bound.Value, Rest[0], folded)[..^1]]);
-
-        // One value begins with a byte that tells it from null, and the rest of a tuple does not.
-        byte[] notNull = Rest.Length == 1 ? [.. Fixed, KeyBytes.NotNull] : Fixed;
-        var parts = Rest is [var tuple] ? tuple.Parts : Rest;
-        if (bound.Kind == BoundKind.Under)
-        {
-            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0], folded)];
-            return Within(first) with { Fixed = first, Rest = parts[1..], MayRepeat = MayRepeat && IsInItem };
-        }
-
-        var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
-        var values = new List<(int Start, Shape Shape)>();
-        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, folded, values)[1..]];
-        var gaps = values.Skip(Rest.Length == 1 ? 0 : 1)
-            .Select(value => GapBelow(at, notNull.Length - 1 + value.Start, value.Shape));
-        return bound.Kind switch
-        {
-            BoundKind.From => Between(at, High),
-            BoundKind.After => Between(KeyBytes.After(at), High),
-            BoundKind.Through => Below(KeyBytes.After(at)),
-            BoundKind.Before => Below(at),
-            _ => Within(at) with { MayRepeat = false, HasOneValue = true },
-        };
-
-        TableScan Below(byte[] end) => Between(Low, end) with { Gaps = Gaps.AddRange(gaps) };
-    }
+    public TableScan Narrow(RangeBound bound) =>
+        With(bound) is var narrower && narrower.ChecksRows ? narrower with { Checked = [] } : narrower;
 
     /// <summary>The rows of the table, or the entries of the index.</summary>
     public IEnumerable<Row> Positions()
     {
         CheckHandler();
-        foreach (var position in MayRepeat ? Entries().Where(IsFirstOfItsRow)
-            : Words.IsEmpty ? Entries()
-            : new WordCursors(_tables, _asOf, IsDescending).Common((Low, High), [List, .. Words]))
+        var entries = Words.IsEmpty && OpenEnd is null ? Entries() : new WordCursors(_tables, _asOf, IsDescending)
+            .Common((Low, High), [List, .. Words], () => OpenEnd?.EntriesUpTo(MaxSorted));
+        foreach (var position in ChecksRows ? entries.Where(IsFirstOfItsRow) : entries)
         {
             yield return position;
             CheckHandler();
@@ -119,7 +103,7 @@ internal sealed record TableScan
     {
         CheckHandler();
         var count = 0L;
-        if (most > 0 && (MayRepeat || !Words.IsEmpty))
+        if (most > 0 && (ChecksRows || !Words.IsEmpty))
         {
             foreach (var position in Positions())
             {
@@ -181,9 +165,10 @@ internal sealed record TableScan
             return (name.IsEmpty ? all : all.Beyond(name.ToArray())).Entries();
         if (HasOneValue && !name.IsEmpty)
             all = all.Beyond([.. List, .. name.Span[table.Stored.Prefix.Length..]]);
-        var rows = all.Entries().Select(entry => IndexEntries.KeyOfRow(entry, table));
+        var rows = (HasOneValue ? all.Entries() : all.EntriesUpTo(mostSorted))
+            ?.Select(entry => IndexEntries.KeyOfRow(entry, table));
         return HasOneValue ? rows
-            : all.Pass(mostSorted + 1).Count > mostSorted ? null
+            : rows is null ? null
             : new SortedSet<Row>(rows.Where(row => row.Name.Span.SequenceCompareTo(name.Span) > 0), Row.Order);
     }
 
@@ -237,13 +222,54 @@ internal sealed record TableScan
 
     private static int Compare(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
 
+    private static string KeyIn(Row entry) => Convert.ToBase64String(IndexEntries.KeyIn(entry).Span);
+
+    private TableScan With(RangeBound bound)
+    {
+        if (bound.Kind is BoundKind.At or BoundKind.StartingWith && _index?.Is(IndexKind.Words) == true)
+            return WithWords((string)bound.Value, endsOpen: bound.Kind == BoundKind.StartingWith);
+        if (OpenEnd is not null)
+            return this with { OpenEnd = OpenEnd.With(bound) };
+        var folded = _index?.FoldedIn(Rest.AsSpan()) ?? -1;
+        if (bound.Kind == BoundKind.StartingWith)
+            return Within([.. Fixed, .. _table.BytesOf(bound.Value, Rest[0], folded)[..^1]]);
+
+        // One value begins with a byte that tells it from null, and the rest of a tuple does not.
+        byte[] notNull = Rest.Length == 1 ? [.. Fixed, KeyBytes.NotNull] : Fixed;
+        var parts = Rest is [var tuple] ? tuple.Parts : Rest;
+        if (bound.Kind == BoundKind.Under)
+        {
+            byte[] first = [.. notNull, .. _table.BytesOf(bound.Value, parts[0], folded)];
+            return Within(first) with { Fixed = first, Rest = parts[1..], MayRepeat = MayRepeat && IsInItem };
+        }
+
+        var shape = Rest is [var only] ? only : new("", ShapeKind.Record, "", Rest);
+        var values = new List<(int Start, Shape Shape)>();
+        byte[] at = [.. notNull, .. _table.BytesOf(bound.Value, shape, folded, values)[1..]];
+        var gaps = values.Skip(Rest.Length == 1 ? 0 : 1)
+            .Select(value => GapBelow(at, notNull.Length - 1 + value.Start, value.Shape));
+        return bound.Kind switch
+        {
+            BoundKind.From => Between(at, High),
+            BoundKind.After => Between(KeyBytes.After(at), High),
+            BoundKind.Through => Below(KeyBytes.After(at)),
+            BoundKind.Before => Below(at),
+            _ => Within(at) with { MayRepeat = false, HasOneValue = true },
+        };
+
+        TableScan Below(byte[] end) => Between(Low, end) with { Gaps = Gaps.AddRange(gaps) };
+    }
+
     private TableScan Beyond(byte[] last) =>
         (IsDescending ? Between(Low, last) : Between([.. last, 0], High)) with { Whole = Whole ?? this };
 
-    private Row RowAt(Row position) => _tables.Charge(
-        _index is null ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf))!;
+    private Row RowAt(Row position)
+    {
+        var row = _index is null ? position : IndexEntries.RowOf(position, _table.BoundIn(_tables), _tables, _asOf);
+        return ChecksRows && Checked.ContainsKey(KeyIn(position)) ? row : _tables.Charge(row)!;
+    }
 
-    /// <summary>The range is that of the last word. A text without words finds nothing.</summary>
+    /// <summary>The range is that of a whole word if there is one. A text without words finds nothing.</summary>
     private TableScan WithWords(string text, bool endsOpen)
     {
         var all = IndexedText.WordsOf(text);
@@ -258,18 +284,21 @@ internal sealed record TableScan
         var words = all.ConvertAll(word => new CompactWriter().Raw(_id).TextKey(word).Written.ToArray());
         if (words is not [.., var last] || Compare(Low, High) >= 0)
             return this with { Low = High };
-        if (endsOpen && MayRepeat && List.Length > _id.Length)
+        var open = MayRepeat && List.Length > _id.Length ? this : OpenEnd;
+        if (endsOpen && open is not null)
             throw new InvalidOperationException("A search can have only one word with an open end");
-        if (!endsOpen && List.Length > _id.Length)
-            return this with { Words = [.. Words, .. words] };
-
-        // An open end needs the range for itself.
-        var open = HasOneValue ? new(_table, _tables, _index, _asOf) { IsDescending = IsDescending } : this;
-        return open.Within(endsOpen ? last[..^1] : last) with
+        var everything = new TableScan(_table, _tables, _index, _asOf) { IsDescending = IsDescending };
+        if (endsOpen)
+            (open, words) = ((HasOneValue ? everything : this).Within(last[..^1]), words[..^1]);
+        if (words is [] && !HasOneValue)
+            return open!;
+        return (HasOneValue ? this : (open is null ? this : everything).Within(words[^1])) with
         {
-            Words = [.. Words, .. HasOneValue ? [List] : Array.Empty<byte[]>(), .. words[..^1]],
-            MayRepeat = endsOpen,
-            HasOneValue = !endsOpen,
+            Words = [.. Words, .. HasOneValue ? words : words[..^1]],
+            OpenEnd = open is null ? null : open with { MayRepeat = false },
+            Runs = [.. Runs, .. IndexedText.RunsOf(text)],
+            MayRepeat = false,
+            HasOneValue = true,
         };
     }
 
@@ -280,24 +309,33 @@ internal sealed record TableScan
         return IndexValues.Of(table, TableRow.Of(row)).In(_index!, columns);
     }
 
-    private bool IsFirstOfItsRow(Row entry) => Words.All(word => HasWord(entry, word))
-        && entry.Name.Span.SequenceEqual((Whole ?? this).FirstEntryOf(RowAt(entry)));
-
-    /// <summary>Asks the index, so that a row which lacks the word does not count as read.</summary>
-    private bool HasWord(Row entry, byte[] word)
+    private bool IsFirstOfItsRow(Row entry)
     {
-        _tables.Passes(TableLimits.EntriesOfAKey);
-        byte[] name = [.. word, .. IndexEntries.KeyIn(entry).Span];
-        return _tables.Rows.Between(Stored, name, [.. name, 0], false, _asOf).Any();
+        _tables.Passes(TableLimits.EntriesOfAKey / 2);
+        var key = KeyIn(entry);
+        if (!Checked.TryGetValue(key, out var first))
+        {
+            first = (Whole ?? this).FirstEntryOf(RowAt(entry));
+            if (Checked.Count < TableLimits.ReadRows)       // a query in the background can read any number
+                Checked[key] = first;
+        }
+
+        return entry.Name.Span.SequenceEqual(first);
     }
 
     /// <summary>The name of a row's lowest entry in the range, or null if it has none or lacks a word.</summary>
     private byte[]? FirstEntryOf(Row row)
     {
         var (values, key) = (ValuesOf(row), _table.BoundIn(_tables).KeyIn(row));
-        return Words.All(word => Array.BinarySearch(values, default(IndexValue) with { Bytes = word }) >= 0)
-            ? values.Select(value => (byte[])[.. value.Bytes, .. key.Span]).FirstOrDefault(name => Covers(name))
-            : null;
+        return FirstIn(this) is { } first
+            && Words.All(word => Array.BinarySearch(values, default(IndexValue) with { Bytes = word }) >= 0)
+            && (OpenEnd is null || FirstIn(OpenEnd) is not null)
+            && (Runs.IsEmpty || IndexedText.HasRuns(KeyBytes.Read<string>(values[0].First), Runs))
+                ? first
+                : null;
+
+        byte[]? FirstIn(TableScan range) =>
+            values.Select(value => (byte[])[.. value.Bytes, .. key.Span]).FirstOrDefault(name => range.Covers(name));
     }
 
     private bool Covers(ReadOnlySpan<byte> name)
@@ -313,6 +351,9 @@ internal sealed record TableScan
 
     private IEnumerable<Row> Entries() =>
         InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf));
+
+    /// <summary>Null if there are more.</summary>
+    private IEnumerable<Row>? EntriesUpTo(int most) => Pass(most + 1).Count > most ? null : Entries();
 
     private IEnumerable<(byte[] Low, byte[] High)> InOrder() => IsDescending ? Stretches().Reverse() : Stretches();
 
@@ -342,6 +383,7 @@ internal sealed record TableScan
         .. Encoding.UTF8.GetBytes($"{_table.Name}:{Order}:{(IsDescending ? '-' : '+')}"),
         .. new CompactWriter().Blob(List.AsSpan(_id.Length)).Raw(position).Written.Span,
         .. Words.SelectMany(word => word[_id.Length..]),
+        .. (OpenEnd?.List ?? _id).AsSpan(_id.Length),
     ]);
 
     private TableScan Within(byte[] prefix) =>

@@ -14,11 +14,19 @@ internal sealed class WordCursors(TableTransaction tables, RowChanges asOf, bool
     /// <summary>A list that is further behind is searched, and not read on.</summary>
     private const int MaxSteps = 8;
 
+    /// <summary>After so many rows the whole words count as common, and an open end may be rarer.</summary>
+    private const int FewRows = 64;
+
     /// <summary>Those entries of one word whose rows have all the others too.</summary>
     /// <param name="first">The range of that word's entries.</param>
     /// <param name="words">The prefixes of the entries: of that word, and then of the others.</param>
-    public IEnumerable<Row> Common((byte[] Low, byte[] High) first, IEnumerable<byte[]> words)
+    /// <param name="openEnd">
+    /// Returns the entries of all words with some beginning, or null. They only spare the caller some rows to check.
+    /// </param>
+    public IEnumerable<Row> Common(
+        (byte[] Low, byte[] High) first, IEnumerable<byte[]> words, Func<IEnumerable<Row>?> openEnd)
     {
+        var found = 0L;
         List<Cursor> cursors =
             [.. words.Select((word, at) => Open(word, at == 0 ? first : (word, KeyBytes.After(word))))];
         while (cursors.TrueForAll(cursor => cursor.Current is not null))
@@ -33,11 +41,15 @@ internal sealed class WordCursors(TableTransaction tables, RowChanges asOf, bool
 
             yield return cursors[0].Current!;
             Step(cursors[0]);
+            if (++found == FewRows && openEnd() is { } entries)
+                cursors.Add(Sort(entries));
         }
     }
 
-    private bool IsBefore(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> other) =>
-        key.Span.SequenceCompareTo(other.Span) is var order && (isDescending ? order > 0 : order < 0);
+    private int Compare(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> other) =>
+        isDescending ? other.Span.SequenceCompareTo(key.Span) : key.Span.SequenceCompareTo(other.Span);
+
+    private bool IsBefore(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> other) => Compare(key, other) < 0;
 
     private Cursor Open(byte[] word, (byte[] Low, byte[] High) range)
     {
@@ -46,11 +58,19 @@ internal sealed class WordCursors(TableTransaction tables, RowChanges asOf, bool
         return cursor;
     }
 
+    private Cursor Sort(IEnumerable<Row> entries)
+    {
+        var order = Comparer<ReadOnlyMemory<byte>>.Create(Compare);
+        var cursor = new Cursor(null) { Entries = entries.OrderBy(IndexEntries.KeyIn, order).GetEnumerator() };
+        Step(cursor);
+        return cursor;
+    }
+
     private void CatchUp(Cursor cursor, ReadOnlyMemory<byte> key)
     {
         for (var steps = 0; cursor.Current is { } entry && IsBefore(IndexEntries.KeyIn(entry), key); steps++)
         {
-            if (steps < MaxSteps)
+            if (steps < MaxSteps || cursor.Word is null)
                 Step(cursor);
             else if (isDescending)
                 Search(cursor, (cursor.Range.Low, [.. cursor.Word, .. key.Span, 0]));
@@ -74,9 +94,10 @@ internal sealed class WordCursors(TableTransaction tables, RowChanges asOf, bool
         cursor.Current = cursor.Entries!.MoveNext() ? cursor.Entries.Current : null;
     }
 
-    private sealed class Cursor(byte[] word)
+    private sealed class Cursor(byte[]? word)
     {
-        public byte[] Word => word;
+        /// <summary>Null for the entries of several words, which are sorted in memory.</summary>
+        public byte[]? Word => word;
 
         public (byte[] Low, byte[] High) Range { get; set; }
 

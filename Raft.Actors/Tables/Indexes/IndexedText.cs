@@ -53,7 +53,7 @@ internal static class IndexedText
 
     /// <summary>
     /// The folded runs of letters, marks and numbers, in their order. In a script without spaces, each character and
-    /// each pair of neighbours is a word, so a search finds the rows that have all pairs of its own text.
+    /// each pair of neighbours is a word.
     /// </summary>
     public static List<string> WordsOf(string text)
     {
@@ -62,9 +62,8 @@ internal static class IndexedText
         for (var at = 0; at < text.Length;)
         {
             var (point, length) = PointAt(text, at);
-            var isInWord = IsWithin(UnicodeTables.WordBorders, point);
-            var isUnspaced = isInWord && IsWithin(UnspacedBorders, point);
-            if (!isInWord || isUnspaced)
+            var isUnspaced = IsUnspaced(point);
+            if (isUnspaced || !IsWithin(UnicodeTables.WordBorders, point))
             {
                 Add(start, at);
                 start = at + length;
@@ -87,6 +86,14 @@ internal static class IndexedText
                 words.Add(text.Substring(from, Math.Min(to - from, MaxWordLength)));
         }
     }
+
+    /// <summary>The runs without spaces that have several pairs. A row can have all those pairs, but apart.</summary>
+    public static IEnumerable<string> RunsOf(string text) =>
+        string.Concat(Searchable(text).EnumerateRunes().Select(one => IsUnspaced(one.Value) ? one.ToString() : " "))
+            .Split(' ').Where(run => run.EnumerateRunes().Count() > 2);
+
+    public static bool HasRuns(string text, IEnumerable<string> runs) =>
+        Searchable(text) is var folded && runs.All(run => folded.Contains(run, StringComparison.Ordinal));
 
     /// <summary>
     /// Folds a text, and leaves out what nobody types into a search: invisible characters within a word, the width of a
@@ -117,6 +124,9 @@ internal static class IndexedText
     /// <summary>Half of a surrogate pair stays as it is, and is no part of a word.</summary>
     private static (int Point, int Length) PointAt(string text, int at) =>
         Rune.TryGetRuneAt(text, at, out var rune) ? (rune.Value, rune.Utf16SequenceLength) : (text[at], 1);
+
+    private static bool IsUnspaced(int point) =>
+        IsWithin(UnspacedBorders, point) && IsWithin(UnicodeTables.WordBorders, point);
 
     private static bool IsWithin(ReadOnlySpan<int> borders, int point) =>
         borders.BinarySearch(point) is var at && (at >= 0 ? at + 1 : ~at) % 2 == 1;

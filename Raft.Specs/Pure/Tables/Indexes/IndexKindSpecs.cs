@@ -45,7 +45,8 @@ public sealed class IndexKindSpecs : TableBench
         Assert.Equal([90, 60, 30], Keys(() => Words().At("évén").At("even").Descending()));
         Assert.Equal([60, 90], Keys(() => Words().At("évén even").Page(5, Words().At("évén even").Page(1).Next).Items));
         Assert.Equal(50, Read(() => Words().At("post even").Count()));
-        Assert.Equal([10, 100, 12, 14, 16, 18], Keys(() => Words().StartingWith("even 1")));
+        Assert.Equal([10, 12, 14, 16, 18, 100], Keys(() => Words().StartingWith("even 1")));
+        Assert.Equal([16, 18], Keys(() => Words().StartingWith("even 1").From("15")));
         Assert.Equal([10], Keys(() => Words().StartingWith("even 10 ")));
         Assert.Equal([30], Keys(() => Words().At("évén").StartingWith("3")));
         Assert.Equal([30], Keys(() => Words().StartingWith("3").At("évén")));
@@ -57,13 +58,56 @@ public sealed class IndexKindSpecs : TableBench
     }
 
     [Fact]
-    public void A_rare_word_before_a_common_beginning_reads_only_its_own_rows()
+    public void A_search_with_an_open_end_reads_few_rows_if_either_of_its_parts_is_rare()
     {
         var posts = Deploy<Post>();
         foreach (var keys in Enumerable.Range(1, 12_000).Chunk(2000))
-            Do(() => Array.ForEach(keys, key => posts.Set(key, new([], key == 11_999 ? "zebra chair" : "chair"))));
+            Do(() => Array.ForEach(keys, key => posts.Set(key, new([], key % 5000 == 0 ? "zebra chair" : "chair"))));
 
-        Assert.Equal([11_999], Keys(() => posts.SeekWords(post => post.Title).StartingWith("zebra c")));
+        Assert.Equal([5000, 10_000], Keys(() => Search("zebra c")));
+        Assert.Equal([5000, 10_000], Keys(() => Search("chair z")));
+        Assert.Equal([10_000, 5000], Keys(() => Search("chair z").Descending()));
+        Assert.Equal(Enumerable.Range(1, 100), Keys(() => Search("chair c").Take(100)));
+        Assert.InRange(Read(() => Search("zebra c").Count() == 2 ? posts.Access.Current.UsedShare : 1), 0, 0.001);
+
+        RaftRange<string, RaftItem<int, Post>> Search(string text) =>
+            posts.SeekWords(post => post.Title).StartingWith(text);
+    }
+
+    [Fact]
+    public void A_row_with_several_matching_words_counts_as_read_once()
+    {
+        var posts = Deploy<Post>();
+        foreach (var keys in Enumerable.Range(1, 6000).Chunk(2000))
+            Do(() => Array.ForEach(keys, key => posts.Set(key, new([], "this time too"))));
+
+        var page = Read(() => posts.SeekWords(post => post.Title).StartingWith("t").PageAt(1000, 5000));
+
+        Assert.Equal(6000, page.Total);
+        Assert.Equal(Enumerable.Range(1001, 5000), page.Items.Select(item => item.Key));
+    }
+
+    [Theory]
+    [InlineData("東京都", "東京から京都へ行きます", "東京都の天気")]
+    [InlineData("アイス", "アイドルがイスに座る", "ｱｲｽを食べる")]
+    [InlineData("แมว", "แม่ดื่มนมวัว", "แมวนอน")]
+    [InlineData("ははは", "はは", "あははは")]
+    [InlineData("東京都 raft", "raft 東京 京都", "Raft東京都")]
+    public void A_run_without_spaces_is_found_only_where_it_is_whole(string run, string apart, string whole)
+    {
+        var posts = Deploy<Post>((release, all) => release.Visits(
+            (Purge job) => all.SeekWords(post => post.Title).At(job.Words), (_, key, _) => all.Remove(key)));
+        Load(posts, 4, key => new([], key % 2 == 0 ? whole : apart));
+
+        Assert.Equal([2, 4], Read(() => Words().At(run).Keys.ToArray()));
+        Assert.Equal([4, 2], Keys(() => Words().StartingWith(run).Descending()));
+        Assert.Equal([4], Keys(() => Words().At(run).Skip(1)));
+        Assert.Equal(2, Read(() => Words().At(run).Count()));
+        Do(() => Machine.Starts(new Purge(run)));
+        FinishChores();
+        Assert.Equal([1, 3], Keys(() => posts.Seek()));
+
+        RaftRange<string, RaftItem<int, Post>> Words() => posts.SeekWords(post => post.Title);
     }
 
     [Fact]
@@ -186,6 +230,9 @@ public sealed class IndexKindSpecs : TableBench
     [RaftIndex(nameof(Tags), nameof(Day))]
     private sealed record Post(
         [RaftIndex] RaftList<string> Tags, [RaftIndex(Words = true)] string Title = "", int Day = 0);
+
+    [RaftType("purge")]
+    private sealed record Purge(string Words) : IRaftJob;
 
     private sealed record User(string Email);
 

@@ -10,6 +10,7 @@ namespace Raft.Specs.Pure.Tables.Indexes;
 public sealed class SqlReferenceSpecs : TableBench, IDisposable
 {
     private static readonly string[] Words = ["raft", "RAFT", "Log", "lo", "été", "ÉTÉ", "Жук", "жук", "v2"];
+    private static readonly string[] Runs = ["東京都", "京都東京", "東京", "京都", "都東京都", "京"];
     private static readonly string[] Tags = ["a", "ab", "b", "c"];
 
     private readonly SqliteConnection _sql = new("Data Source=:memory:;Foreign Keys=True");
@@ -95,7 +96,7 @@ public sealed class SqlReferenceSpecs : TableBench, IDisposable
         var (user, id, pin) = (_random.Next(4), _random.Next(14), Pick<int?>(null, _random.Next(14)));
         var email = Pick("ana", "ANA", "Bo", "bo", "cy", "Di", "ed");
         var (tags, city) = (Some(Tags, 4, ",").Split(',', StringSplitOptions.RemoveEmptyEntries), Pick(null, "x", "y"));
-        var title = Some(Words, 5, Pick(" ", ", ", "-"));
+        var title = $"{Some(Words, 5, Pick(" ", ", ", "-"))} {Some(Runs, 3, Pick("", " "))}";
         var post = new Post(user, [.. tags], title, city is null ? null : new(city), id % 3);
         return _random.Next(24) switch
         {
@@ -133,6 +134,7 @@ public sealed class SqlReferenceSpecs : TableBench, IDisposable
     private void Search()
     {
         var (tag, id, words) = (Pick(Tags), _random.Next(14), $"{Pick(Words)} {Some(Words, 2, " ")}".Trim());
+        var run = Pick(Runs);
         Select("INSERT INTO titles (titles) VALUES ('rebuild')");
         Same("SELECT Id FROM posts ORDER BY Id", () => _posts.Seek().Keys);
         Same($"SELECT DISTINCT Id FROM tagged WHERE Tag = '{tag}' ORDER BY Id", () => Tagged().At(tag).Keys);
@@ -145,6 +147,12 @@ public sealed class SqlReferenceSpecs : TableBench, IDisposable
         Same(
             $"SELECT rowid FROM titles('{words}') ORDER BY rowid",
             () => _posts.SeekWords(post => post.Title).At(words).Keys);
+        Same(
+            $"SELECT rowid FROM titles('log {words}*') ORDER BY rowid",
+            () => _posts.SeekWords(post => post.Title).StartingWith($"log {words}").Keys);
+        Same(
+            $"SELECT Id FROM posts WHERE instr(Title, '{run}') ORDER BY Id",
+            () => _posts.SeekWords(post => post.Title).At(run).Keys);
         Same(
             "SELECT Id FROM posts WHERE City NOT NULL ORDER BY City, Id",
             () => _posts.Seek(post => post.Place!.City).Keys);

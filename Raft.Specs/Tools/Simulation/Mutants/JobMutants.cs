@@ -29,7 +29,7 @@ internal static class JobMutants
         new("jobs: a release without a reference removes a parent", nameof(ReferenceChecks),
             "if (!exists && link.IsRemoval)", "if (!exists && _links.Count < 0)") { Spec = Simulated },
         new("jobs: a row comes once for each of its items", nameof(TableScan),
-            "Entries().Where(IsFirstOfItsRow)", "Entries().Where(one => IsFirstOfItsRow(one) | true)") { Spec = InSql },
+            "entries.Where(IsFirstOfItsRow)", "entries.Where(one => IsFirstOfItsRow(one) | true)") { Spec = InSql },
         new("jobs: a migration leaves an orphan", nameof(CopiedReferences),
             "|| table.Name == reference.Parent", "") { Spec = nameof(ReferenceSpecs) },
     ];
