@@ -79,12 +79,15 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     public void Replace(TableRow? old, TableRow? next)
     {
         var (before, after) = (IndexValues.Of(table, old), IndexValues.Of(table, next));
+        var (hadBytes, hasBytes) = (0L, 0L);
         foreach (var (index, columns) in table.Indexes)
         {
             if (before.IsUnchanged(after, index))
                 continue;
             var build = tables.BuildOf(index);
             var (had, has) = (before.In(index, columns), after.In(index, columns));
+            if (index.HasSeveralEntries)
+                (hadBytes, hasBytes) = (hadBytes + BytesOf(had), hasBytes + BytesOf(has));
             foreach (var gone in build is { IsAbandoned: true } ? [] : IndexValues.Except(had, has))
                 tables.Rows.Put(KeyOf(gone.Bytes), build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default);
             foreach (var added in IndexValues.Except(has, had))
@@ -101,6 +104,11 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
                     tables.References.NoteChild(table, index, added, next.Value);
             }
         }
+
+        if (hasBytes > hadBytes && Excess(next!.Value, hasBytes + BytesOf(after, Unchanged)) is { } excess)
+            throw tables.Fail(CommandFailedException.TooLarge(excess));
+
+        bool Unchanged(TableIndex index) => before.IsUnchanged(after, index);
     }
 
     /// <summary>Gives up the unique values that the row is about to lose, so that another row can take them.</summary>
@@ -119,10 +127,12 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     /// </summary>
     public string? Build(TableIndex index, Shape[] columns, TableRow row)
     {
-        var (values, violation) = (IndexValues.Of(table, row).In(index, columns), default(string));
+        var all = IndexValues.Of(table, row);
+        var (values, violation) = (all.In(index, columns), default(string));
+        var excess = index.HasSeveralEntries ? Excess(row, BytesOf(values) + BytesOf(all, one => one != index)) : null;
         foreach (var value in values)
         {
-            var misfit = Misfit(value, values.Length, row);
+            var misfit = Misfit(value, values.Length, row) ?? excess;
             if (misfit is null)
                 tables.Rows.Put(EntryOf(value.Bytes));
             violation ??= misfit ?? (index.IsUnique && !value.HasNull ? Duplicate(value.Bytes, row) : null);
@@ -139,6 +149,27 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         : count > TableLimits.EntriesOfARow
             ? $"{row.KeyText} has more than {TableLimits.EntriesOfARow} different items or words"
         : null;
+
+    /// <summary>
+    /// Why the entries of a row's items and words are too large, or null. Edits can add them bit by bit, but one
+    /// command must remove them all, and needs room for its other changes too.
+    /// </summary>
+    private string? Excess(TableRow row, long bytes) => tables.MaxResultBytes / 4 * 3 is var most && bytes > most
+        ? $"the index entries for the items and words of {row.KeyText} would have more than {most} bytes (3/4 of "
+            + "raft.max-command-size), which is too much to remove the row. Each entry repeats the key: use a shorter "
+            + "one, or fewer items and words"
+        : null;
+
+    /// <summary>The size of the removal of a row's items and words from some indexes.</summary>
+    private long BytesOf(IndexValues row, Func<TableIndex, bool> includes) => BytesOf(table.Indexes
+        .Where(one => one.Index.HasSeveralEntries && includes(one.Index))
+        .SelectMany(one => row.In(one.Index, one.Columns)));
+
+    private long BytesOf(IEnumerable<IndexValue> values)
+    {
+        var beside = (long)table.KeyIn(key).Length + TableResult.RowOverhead;
+        return values.Sum(value => value.Bytes.Length + beside);
+    }
 
     private Row KeyOf(byte[] values) =>
         Row.Key(TableHead.Entries, (byte[])[.. values, .. key.Name.Span[table.Stored.Prefix.Length..]]);

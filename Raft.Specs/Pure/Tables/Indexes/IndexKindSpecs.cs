@@ -201,7 +201,47 @@ public sealed class IndexKindSpecs : TableBench
 
         Assert.EndsWith(
             "more than 10000 different items or words",
-            Fails(() => Do(() => posts.Set(1, new([], string.Join(' ', Enumerable.Range(0, 10_001)))))));
+            Fails(() => Do(() => posts.Set(1, new([], Numbers(10_001))))));
+    }
+
+    [Fact]
+    public void Edits_cannot_give_a_row_more_entries_than_one_command_can_remove()
+    {
+        var posts = Deploy<Post>();
+        MaxCommandBytes = 40_000;
+        Do(() => posts.Set(1, new([], Numbers(900))));
+
+        Assert.Contains("too much to remove the row", Fails(() => Do(() => posts.Set(1, new([], Numbers(1800))))));
+        Assert.Contains(
+            "too much to remove the row",
+            Fails(() => Do(() => posts.Set(1, posts[1] with { Tags = [.. Numbers(200).Split(' ')] }))));
+        Do(() => posts.Remove(1));
+        Assert.Empty(Keys(() => posts.SeekWords(post => post.Title)));
+    }
+
+    [Fact]
+    public void A_row_whose_entries_exceed_a_lowered_limit_can_shrink()
+    {
+        var posts = Deploy<Post>();
+        Do(() => posts.Set(1, new([], Numbers(1800))));
+        MaxCommandBytes = 40_000;
+
+        Do(() => posts.Set(1, new(["new"], Numbers(1500))));
+
+        Assert.Equal(1500, Read(() => posts[1].Title.Split(' ').Length));
+    }
+
+    [Fact]
+    public void A_new_index_names_a_row_that_it_would_give_too_many_entries()
+    {
+        Load(Deploy<User>(), 1, _ => new(Numbers(1200)));
+        MaxCommandBytes = 40_000;
+
+        var users = Deploy<Wordy>();
+        FinishChores();
+
+        var build = Assert.Single(Read(() => users.Access.Current.Jobs));
+        Assert.Contains("too much to remove the row", Assert.Single(build.Problems));
     }
 
     [Fact]
@@ -227,6 +267,8 @@ public sealed class IndexKindSpecs : TableBench
             Assert.Throws<InvalidOperationException>(() => new OpenTables(release => release.Has<int, TRow>())).Message;
     }
 
+    private static string Numbers(int count) => string.Join(' ', Enumerable.Range(0, count));
+
     [RaftIndex(nameof(Tags), nameof(Day))]
     private sealed record Post(
         [RaftIndex] RaftList<string> Tags, [RaftIndex(Words = true)] string Title = "", int Day = 0);
@@ -235,6 +277,8 @@ public sealed class IndexKindSpecs : TableBench
     private sealed record Purge(string Words) : IRaftJob;
 
     private sealed record User(string Email);
+
+    private sealed record Wordy([RaftIndex(Words = true)] string Email);
 
     private sealed record Caseless([RaftIndex(Unique = true, IgnoreCase = true)] string Email);
 
