@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.Actors.Storage.State;
 
 namespace Raft.Actors.Machines;
@@ -10,21 +11,16 @@ internal sealed record DeclaredReference(TableAccess Child, TableIndex Index, Ta
     /// <param name="key">The <see cref="KeyBytes"/> of the parent's key.</param>
     /// <exception cref="CommandFailedException">They cannot be known before a build or a switch.</exception>
     public IEnumerable<Row> EntriesOf(TableTransaction tables, ReadOnlyMemory<byte> key) =>
-        ReferenceChecks.ChildEntries(tables, StoredIn(tables).Index, key);
+        ReferenceChecks.ChildEntries(tables, StoredIn(tables), key);
 
-    /// <summary>The first row that a stored child refers to, or null.</summary>
-    public Row? ParentOf(TableTransaction tables, Row child)
-    {
-        var (index, columns) = StoredIn(tables);
-        return IndexValues.Of(Child.BoundIn(tables), TableRow.Of(child)).In(index, columns) is [var value, ..]
-            ? tables.Charge(tables.Rows.Find(Parent.BoundIn(tables).KeyOf(value.Key.Span)))
-            : null;
-    }
+    /// <summary>The beginning of all its entries.</summary>
+    /// <exception cref="CommandFailedException">They cannot be known before a build or a switch.</exception>
+    public byte[] PrefixIn(TableTransaction tables) => ReferenceChecks.PrefixOf(tables, StoredIn(tables));
 
-    private (TableIndex Index, Shape[] Columns) StoredIn(TableTransaction tables)
+    private TableIndex StoredIn(TableTransaction tables)
     {
         Child.ConverterIn(tables)?.Indexes.CheckRules(tables, Index);
-        return Child.BoundIn(tables).Indexes.First(one => one.Index.IsSameReference(Index));
+        return Child.BoundIn(tables).Indexes.First(one => one.Index.IsSameReference(Index)).Index;
     }
 }
 
@@ -34,6 +30,8 @@ internal sealed record DeclaredReference(TableAccess Child, TableIndex Index, Ta
 /// </summary>
 internal sealed class DeclaredReferences
 {
+    private const string Remedy = "A cascade is part of its command, so use StartRemoval for a row with many children";
+
     private readonly List<DeclaredReference> _all = [];
 
     /// <summary>The constructor has ended.</summary>
@@ -60,8 +58,22 @@ internal sealed class DeclaredReferences
     /// <summary>The references to the rows of a table.</summary>
     public IEnumerable<DeclaredReference> To(TableAccess parent) => _all.Where(one => one.Parent == parent);
 
-    /// <summary>Those of its own rows.</summary>
-    public IEnumerable<DeclaredReference> From(TableAccess child) => _all.Where(one => one.Child == child);
+    /// <summary>Those to a table, and to each table that its cascades reach.</summary>
+    public List<DeclaredReference> Below(TableAccess root)
+    {
+        var found = To(root).ToList();
+        for (var at = 0; at < found.Count; at++)
+        {
+            if (found[at].Cascades)
+                found.AddRange(To(found[at].Child).Except(found).ToList());
+        }
+
+        return found;
+    }
+
+    /// <summary>The cascades among them, as <see cref="DoomedRows"/> needs them.</summary>
+    public ImmutableArray<string> CascadesBelow(TableAccess root) =>
+        [.. Below(root).Where(one => one.Cascades).Select(one => DoomedRows.NameOf(one.Index))];
 
     /// <summary>Refuses to set a row while the table of its parents waits for a switch.</summary>
     public void CheckSet(TableTransaction tables, TableAccess child)
@@ -96,8 +108,10 @@ internal sealed class DeclaredReferences
                 var children = reference.Child.BoundIn(tables);
                 foreach (var entry in reference.Cascades ? entries : [])
                 {
-                    var child = tables.Charge(IndexEntries.RowOf(entry, children, tables))!;
-                    reference.Child.Delete(tables, child, cascades: false);
+                    var child = IndexEntries.RowOf(entry, children, tables);
+                    tables.Remedy = Remedy;
+                    reference.Child.Delete(tables, tables.Charge(child)!, cascades: false);
+                    tables.Remedy = null;
                     open.Push((reference.Child, child));
                 }
             }

@@ -35,7 +35,7 @@ internal sealed class JobRecords(TableTransaction tables)
     /// <summary>Starts a job, which the present command takes back if it fails.</summary>
     /// <param name="job">The job without its order.</param>
     /// <param name="name">See <see cref="JobOrder.Name"/>.</param>
-    /// <param name="command">The stored command of a job that visits rows; or nothing.</param>
+    /// <param name="command">See <see cref="JobRecord.Command"/>.</param>
     /// <param name="position">The position of the present entry. Positions never repeat, even after a restore.</param>
     /// <param name="shard">The group's place in its set, or null.</param>
     public TableJob Start(TableJob job, string name, ReadOnlyMemory<byte> command, long position, ShardPlace? shard)
@@ -56,23 +56,30 @@ internal sealed class JobRecords(TableTransaction tables)
         else
             Enqueue(job);
         tables.CheckSize();
-        return job;
+        return AsSeen(job);
+    }
+
+    /// <summary>Stores a job after a step. A failed removal goes back into its queue if another waits there.</summary>
+    public void Keep(TableJob job)
+    {
+        var queue = new JobQueue(tables.Rows, job);
+        var makesWay = job is { Kind: JobKind.Remove, Order.Halt: JobHalt.Failed } && queue.Length > 0;
+        tables.SetJob(job, makesWay ? null : job);
+        if (!makesWay)
+            return;
+        GivePlaceOf(job);
+        tables.Rows.Put((Find(job.Order!.Id)! with { Job = job }).ToRow());
+        queue.Add(job);
     }
 
     /// <summary>Ends a running job, has its marks erased, and gives its place to the next.</summary>
     public RaftJob End(TableJob job, RaftJobState state)
     {
-        var (order, queue) = (job.Order!, new JobQueue(tables.Rows, job));
+        var order = job.Order!;
         tables.SetJob(job, tables.Rows.WithPrefix(TableHead.Entries, MarksOf(order)).Any()
             ? new(JobKind.EraseIndex, FirstIdOfMarks | order.Id, $"the notes of job {order.Id}")
             : null);
-        if (queue.First is { } id)
-        {
-            var next = Find(id)!.Job;
-            queue.Remove(next);
-            tables.SetJobs([.. tables.Jobs, next]);
-        }
-
+        GivePlaceOf(job);
         return Remember(job, state);
     }
 
@@ -92,10 +99,28 @@ internal sealed class JobRecords(TableTransaction tables)
 
     /// <summary>Null for a job that is unknown, or that has ended long ago.</summary>
     public RaftJob? StateOf(long id) => Running(id) is { } job ? job.Shown
-        : Find(id) is { } record ? new(id, record.State, record.Job.RowsDone)
-        : null;
+        : Find(id) is not { } record ? null
+        : record.HasEnded ? new(id, record.State, record.Job.RowsDone)
+        : AsSeen(record.Job).Shown;
 
     public ReadOnlyMemory<byte> CommandOf(JobOrder order) => Find(order.Id)!.Command;
+
+    /// <summary>A job in a queue waits if none of those in front of it can take a step.</summary>
+    private TableJob AsSeen(TableJob job) =>
+        job.Order is { Halt: JobHalt.None } order
+        && tables.Jobs.All(one => one.Lane != job.Lane || one.Order!.Halt != JobHalt.None)
+            ? job with { Order = order with { Halt = JobHalt.Waits } }
+            : job;
+
+    private void GivePlaceOf(TableJob job)
+    {
+        var queue = new JobQueue(tables.Rows, job);
+        if (queue.After(job) is not { } id)
+            return;
+        var next = Find(id)!.Job;
+        queue.Remove(next);
+        tables.SetJobs([.. tables.Jobs, next]);
+    }
 
     private void Enqueue(TableJob job)
     {

@@ -28,9 +28,11 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
         var bytes = table.BoundIn(Tables).KeyIn(name);
         if (Tables.RemovalOf(table.Name, bytes) is { } running)
             return new JobRecords(Tables).StateOf(running)!;
-        if (row is not null)
-            new RemovalWalk(release, Tables, new(table, row)).CheckStart();
-        var job = Start(JobOf(JobKind.Remove, table) with { End = bytes }, JobOrder.Removal, default);
+        var isUnchecked = row is not null && !new RemovalWalk(release, Tables, new(table, row)).CheckStart();
+        var job = Start(
+            JobOf(JobKind.Remove, table) with { End = bytes, IsUnchecked = isUnchecked }, JobOrder.Removal,
+            JobRecord.Write(release.References.CascadesBelow(table)));
+        Tables.References.NoteStart();
         return row is null ? new JobRecords(Tables).End(job.Order!.Id, RaftJobState.Done) : job.Shown;
     }
 

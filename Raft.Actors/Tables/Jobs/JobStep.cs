@@ -65,6 +65,12 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     {
         if (tables.Rows.Find(table.BoundIn(tables).KeyOf(job.End.Span)) is not { } root)
             return new(job, [], _ => null);
+        if (job.IsUnchecked)
+        {
+            var looks = new RemovalCheck(release, tables, new(table, root)).From(job.Cursor);
+            return new(job, looks, _ => null) { Includes = _ => false };
+        }
+
         var walk = new RemovalWalk(release, tables, new(table, root));
         return new(job, walk.Rows(), _ =>
         {

@@ -32,21 +32,32 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     /// <summary>The row that <see cref="Rows"/> has given last, and the others of its cycle.</summary>
     public List<Node> Due { get; private set; } = [];
 
-    /// <summary>Looks at as many rows as a command has time for. The job looks at any further ones.</summary>
+    /// <summary>The rows on the way down are known to go, which spares the way up from them.</summary>
+    private DoomedRows Doomed => field ??= new(
+        tables, release.References.CascadesBelow(root.Table), (_, key) => _places.ContainsKey(key) || IsRoot(key));
+
+    /// <summary>The failure for a row that would stay, and refers to one that would go.</summary>
+    public static CommandFailedException Held(DeclaredReference reference, Row parent, Row holder) =>
+        new(ReferenceChecks.HasChild(reference.Index, TableRow.Of(parent).KeyText, holder))
+        {
+            Kind = FailureDetails.OfLibrary(FailureCodes.Reference, reference.Index.Name),
+        };
+
+    /// <summary>Looks at as many rows as a command has time for.</summary>
+    /// <returns>Whether those were all. Otherwise the job needs a <see cref="RemovalCheck"/>.</returns>
     /// <exception cref="CommandFailedException">A row that would stay refers to one that would go.</exception>
-    public void CheckStart()
+    public bool CheckStart()
     {
         _ = HoldersOf(root).TakeWhile((_, at) => at < LeastHolders || tables.UsedShare < MaxShare).Count();
         var moves = 0;
-        if (MayBeHeld(root.Table, []))
-            _ = Walk(() => tables.UsedShare > (++moves > LeastMoves ? ShareOfACheck : MaxShare - 0.05)).Count();
+        return release.References.Below(root.Table).TrueForAll(reference => reference.Cascades)
+            || Walk(() => tables.UsedShare > (++moves > LeastMoves ? ShareOfACheck : MaxShare - 0.05)).Any(IsRoot);
     }
 
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
     public IEnumerable<Row> Rows() => Walk(() => false);
 
-    private bool MayBeHeld(TableAccess table, HashSet<TableAccess> seen) => seen.Add(table)
-        && release.References.To(table).Any(reference => !reference.Cascades || MayBeHeld(reference.Child, seen));
+    private bool IsRoot(Row row) => Row.Order.Compare(row, root.Row) == 0;
 
     private IEnumerable<Row> Walk(Func<bool> ends)
     {
@@ -92,18 +103,14 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
         _open[(_open.Count / 2)..].Append(deepest).LastOrDefault(node => node.Via is { Cascades: false })
             is { Via.Index: var index } link
             ? $"Clear or change {index.Order} in {link.Text}, which lies in that chain"
-            : $"Remove {deepest.Text} first, which lies that deep";
+            : $"Remove {deepest.Text} first, which lies that deep. To cut a cycle instead, cancel this job";
 
     /// <summary>The rows that refer to one without a cascade. As in a command, they may go by another path.</summary>
     private IEnumerable<Node> HoldersOf(Node node) =>
         from reference in release.References.To(node.Table)
         where !reference.Cascades
         from holder in ChildrenOf(node, reference)
-        select GoesWithRoot(holder) ? holder : throw tables.Fail(
-            new(ReferenceChecks.HasChild(reference.Index, TableRow.Of(node.Row).KeyText, holder.Row))
-            {
-                Kind = FailureDetails.OfLibrary(FailureCodes.Reference, reference.Index.Name),
-            });
+        select Doomed.Has(holder.Row) ? holder : throw tables.Fail(Held(reference, node.Row, holder.Row));
 
     /// <summary>A child may have gone meanwhile, as that of another row.</summary>
     private IEnumerable<Node> ChildrenOf(Node parent, DeclaredReference reference) =>
@@ -111,24 +118,6 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
         where tables.Rows.Changes.Find(entry) is not { IsDeleted: true }
         let row = IndexEntries.RowOf(entry, reference.Child.BoundIn(tables), tables)
         select new Node(reference.Child, tables.Charge(row)!, reference);
-
-    /// <summary>Whether cascades lead from the root to a row.</summary>
-    private bool GoesWithRoot(Node node)
-    {
-        var (open, seen) = (new Queue<Node>([node]), new SortedSet<Row>([node.Row], Row.Order));
-        while (open.TryDequeue(out var child))
-        {
-            if (_places.ContainsKey(child.Row) || Row.Order.Compare(child.Row, root.Row) == 0)
-                return true;
-            foreach (var reference in release.References.From(child.Table).Where(one => one.Cascades))
-            {
-                if (reference.ParentOf(tables, child.Row) is { } parent && seen.Add(parent))
-                    open.Enqueue(new(reference.Parent, parent));
-            }
-        }
-
-        return false;
-    }
 
     /// <summary>A stored row, with its table, and the reference by which the walk has come down to it.</summary>
     public readonly record struct Node(TableAccess Table, Row Row, DeclaredReference? Via = null)

@@ -10,6 +10,9 @@ namespace Raft.Actors.Machines;
 /// <param name="member">Any job of the lane.</param>
 internal sealed class JobQueue(RowTransaction rows, TableJob member)
 {
+    /// <summary>The two parts of a queue. Removals that have failed wait behind all others.</summary>
+    private const byte Fresh = 0, Failed = 1;
+
     /// <summary>The row with the length. The name of each entry begins with its name.</summary>
     private readonly Row _head = MetaRows.Key(
         MetaKind.JobQueue, 0, new CompactWriter().Text(member.Order!.Name).Text(member.Subject).Written.Span);
@@ -21,11 +24,15 @@ internal sealed class JobQueue(RowTransaction rows, TableJob member)
     }
 
     /// <summary>The id of the job whose turn comes next, or null.</summary>
-    public long? First => NumberIn(rows.WithPrefix(TableHead.Meta, _head.Name.ToArray(), _head.Name).FirstOrDefault());
+    public long? First => FirstIn(Fresh) ?? FirstIn(Failed);
+
+    /// <summary>The same for the place of a job. Failed removals follow it in a circle, so each gets a try.</summary>
+    public long? After(TableJob job) => FirstIn(Fresh) ?? FirstIn(Failed, EntryAt(Failed, job.End).Name) ?? First;
 
     /// <summary>The id of the removal of a row, or null.</summary>
     /// <param name="key">The <see cref="KeyBytes"/> of its key.</param>
-    public long? RemovalOf(ReadOnlyMemory<byte> key) => NumberIn(rows.Find(EntryAt(key)));
+    public long? RemovalOf(ReadOnlyMemory<byte> key) =>
+        Length == 0 ? null : NumberIn(rows.Find(EntryAt(Fresh, key)) ?? rows.Find(EntryAt(Failed, key)));
 
     public void Add(TableJob job)
     {
@@ -43,10 +50,14 @@ internal sealed class JobQueue(RowTransaction rows, TableJob member)
 
     private static Row With(Row key, long number) => key.With(new CompactWriter().Number(number).Written);
 
-    /// <summary>Removals need no order, but each new child must be able to find that of its parent.</summary>
-    private Row EntryOf(TableJob job) =>
-        EntryAt(job.Kind == JobKind.Remove ? job.End : new CompactWriter().Integer(job.Order!.Id).Written);
+    private long? FirstIn(byte part, ReadOnlyMemory<byte> after = default) =>
+        NumberIn(rows.WithPrefix(TableHead.Meta, EntryAt(part, default).Name.ToArray(), after).FirstOrDefault());
 
-    private Row EntryAt(ReadOnlyMemory<byte> place) =>
-        Row.Key(TableHead.Meta, (byte[])[.. _head.Name.Span, 0, .. place.Span]);
+    /// <summary>Removals need no order, but each new child must be able to find that of its parent.</summary>
+    private Row EntryOf(TableJob job) => EntryAt(
+        job.Order!.Halt == JobHalt.Failed ? Failed : Fresh,
+        job.Kind == JobKind.Remove ? job.End : new CompactWriter().Integer(job.Order.Id).Written);
+
+    private Row EntryAt(byte part, ReadOnlyMemory<byte> place) =>
+        Row.Key(TableHead.Meta, (byte[])[.. _head.Name.Span, part, .. place.Span]);
 }

@@ -12,7 +12,10 @@ public enum RaftJobState
     /// <summary>It takes steps, or waits for its turn.</summary>
     Running = 0,
 
-    /// <summary>It needs an index that is being built, a paused table, another release or room on the disks.</summary>
+    /// <summary>
+    /// It needs an index that is being built, a paused table, another release or room on the disks; or it is queued
+    /// behind a job that has failed or waits.
+    /// </summary>
     Waiting = 1,
 
     /// <summary>A row has failed, which <c>raft status</c> names. The job goes on by itself after a fix.</summary>

@@ -55,6 +55,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
     public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
 
+    /// <summary>What to advise if a limit is passed now, because the library is at work; or null.</summary>
+    public string? Remedy { get; set; }
+
     /// <summary>Why a command must not add data, or null.</summary>
     public string? WhyFull { get; init; }
 
@@ -207,7 +210,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         Obstacle = Obstacle is { IsTemporary: true } ? Obstacle : null;
         _written.Clear();
         (_handler, _hidden, _origins) = (default, null, null);
-        (_references, _missedRemovals, TablesUsed) = (null, null, null);
+        (_references, _missedRemovals, TablesUsed, Remedy) = (null, null, null, null);
     }
 
     /// <inheritdoc cref="ReferenceChecks.Settle"/>
@@ -238,8 +241,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         return IsInBackground || (_readRows <= mostRows && _readBytes <= TableLimits.ReadBytes)
             ? row
             : throw Fail(CommandFailedException.TooLarge(
-                $"the handler reads more than {mostRows} rows or {TableLimits.ReadBytes >> 20} MiB. Use an "
-                + "index or pages, or register a query with inBackground: true"));
+                $"the handler reads more than {mostRows} rows or {TableLimits.ReadBytes >> 20} MiB. "
+                + (Remedy ?? "Use an index or pages, or register a query with inBackground: true")));
     }
 
     /// <summary>Counts the entries that a handler passes without their rows.</summary>
@@ -266,7 +269,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
         if (rows.Changes.Bytes + more > MaxResultBytes)
             throw Fail(CommandFailedException.TooLarge(
                 $"the rows, timers, effects and reply of the command have more than {MaxResultBytes} bytes "
-                + "(raft.max-command-size). Split the work into several commands"));
+                + $"(raft.max-command-size). {Remedy ?? "Split the work into several commands"}"));
     }
 
     public (long Rows, long Bytes) SizeOf(StoredTable table, RowChanges? asOf = null) =>
@@ -275,6 +278,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>The job of an index that is not ready, or null.</summary>
     public TableJob? BuildOf(TableIndex index) =>
         Jobs.IsEmpty ? null : Jobs.FirstOrDefault(job => job.Id == index.Id && job.Kind == JobKind.Build);
+
+    /// <summary>Whether any removal has not ended. One waits in a queue only behind others that run.</summary>
+    public bool HasRemovals => Jobs.Any(job => job.Kind == JobKind.Remove);
 
     /// <summary>The id of the job that removes a row with its children, or null.</summary>
     /// <param name="table">The name of its table.</param>
@@ -316,6 +322,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
             new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
         if (old is null != next is null && Binding.Has(table))
             NoteKey(table, key, old);
+        else if (old is not null && next is { } changed && HasRemovals && Binding.Has(table))
+            References.NoteChange(table, TableRow.Of(old), changed);
         var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
         rows.Put(row, FormerRow.Of(old));
         if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)

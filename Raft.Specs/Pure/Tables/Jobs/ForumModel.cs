@@ -21,6 +21,12 @@ internal sealed record ForumModel(
 {
     public static readonly ForumModel Empty = new(TableCatalog.Empty, [], [], []);
 
+    private static readonly (string Table, string Property, string Parents)[] Cascades =
+    [
+        ("posts", "Author", "users"), ("replies", "Author", "users"), ("replies", "Post", "posts"),
+        ("replies", "Answers", "replies"),
+    ];
+
     public Dictionary<int, ForumReleases.Post> Posts => RowsOf("posts").ToDictionary(
         one => Number(one.Key),
         one => new ForumReleases.Post(
@@ -41,7 +47,16 @@ internal sealed record ForumModel(
         var next = result.Rows.Aggregate(this, With);
         next.CheckRows();
         foreach (var (id, user) in Removals)
-            Require(!next.ChildrenOf(user).Except(ChildrenOf(user)).Any(), $"the removal {id} has let in a new child");
+        {
+            var (before, after) = (LinksBelow(user), next.LinksBelow(user));
+            Require(after.IsSubsetOf(before), $"the removal {id} has let in a new child");
+
+            // Only replies change their parents. A step that moves posts can give the key of one to another.
+            var replies = next.RowsOf("replies").Select(one => $"replies {one.Key}");
+            Require(
+                !before.Except(after).IntersectBy(replies, link => link.Child).Any(),
+                $"a row has left the removal {id}");
+        }
 
         var ended = result.Rows.Select(JobRecord.Of).Where(job => job is { HasEnded: true });
         foreach (var id in Sweeps.Keys.Concat(Removals.Keys).Intersect(ended.Select(job => job!.Order.Id)))
@@ -91,22 +106,29 @@ internal sealed record ForumModel(
     private bool HasVisited(Sweep job, int key) =>
         RowsOf("visits").Any(one => one.Key == $$"""{"Item1":{{job.Token}},"Item2":{{key}}}""");
 
-    private IEnumerable<string> ChildrenOf(int user) =>
-        from table in (string[])["posts", "replies"]
-        from child in RowsOf(table)
-        where child.Row.GetProperty("Author").GetInt32() == user
-        select $"{table} {child.Key}";
+    /// <summary>The references to a user, and to all that goes with that user.</summary>
+    private HashSet<(string Child, string Parent)> LinksBelow(int user)
+    {
+        var children = (
+            from cascade in Cascades
+            from one in RowsOf(cascade.Table)
+            let parent = $"{cascade.Parents} {one.Row.GetProperty(cascade.Property).GetRawText()}"
+            select (Child: $"{cascade.Table} {one.Key}", Parent: parent)).ToLookup(link => link.Parent);
+        var (links, open) = (new HashSet<(string Child, string Parent)>(), new Stack<string>([$"users {user}"]));
+        while (open.TryPop(out var row))
+        {
+            foreach (var (child, _) in children[row].Where(links.Add))
+                open.Push(child);
+        }
+
+        return links;
+    }
 
     private void CheckRows()
     {
         foreach (var (key, count) in RowsOf("visits"))
             Require(count.GetInt32() == 1, $"{key} is visited twice");
-        (string Table, string Property, string Parents)[] references =
-        [
-            ("posts", "Author", "users"), ("replies", "Author", "users"), ("replies", "Post", "posts"),
-            ("replies", "Answers", "replies"),
-        ];
-        foreach (var (table, property, parents) in references)
+        foreach (var (table, property, parents) in Cascades)
         {
             var keys = RowsOf(parents).Select(one => one.Key).Append("null").ToHashSet();
             foreach (var (key, row) in RowsOf(table))

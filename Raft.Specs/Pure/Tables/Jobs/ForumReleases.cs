@@ -106,7 +106,7 @@ internal sealed class ForumReleases : RaftTableMachine
         var scan = job.Range switch
         {
             0 => ScanOf(posts.Seek(post => post.Tags).At("a")),
-            1 => ScanOf(posts.Seek(post => post.Tags).After("a").Descending()),
+            1 => ScanOf(posts.Seek(post => post.Tags).After("a")),
             2 => ScanOf(posts.Seek(post => post.Rank).At(2)),
             3 => ScanOf(posts.Seek(post => post.Rank).Before(7)),
             _ => ScanOf(posts.Seek().From(3)),

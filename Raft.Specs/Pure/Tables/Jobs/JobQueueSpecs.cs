@@ -92,6 +92,45 @@ public sealed class JobQueueSpecs : JobBench
     }
 
     [Fact]
+    public void A_job_behind_a_failed_one_is_waiting_until_that_goes_on_or_ends()
+    {
+        _isBroken = true;
+        var (first, second) = (Send(new Left()), Send(new Left()));
+        Assert.Equal(RaftJobState.Running, second.State);
+
+        Assert.Equal((RaftJobState.Waiting, 0), Finish(second));
+        var third = Send(new Left());
+        Assert.Equal(RaftJobState.Waiting, third.State);
+        Cancel(first);
+        Assert.Equal(RaftJobState.Running, StateOf(third)!.State);
+    }
+
+    [Fact]
+    public void Failed_removals_make_way_and_each_goes_on_after_its_own_fix()
+    {
+        const int Last = TableLimits.RunningRemovals + 3, Healthy = Last + 1;
+        var pins = DeployPins<Pin>();
+        Load(_items, Healthy, _ => new(null));
+        Load(pins, Last, key => new(key));
+
+        // The starts pass, because their release has a cascade there.
+        DeployPins<LoosePin>();
+        Do(() => _started.AddRange(Enumerable.Range(1, Last).Select(key => Machine.Removes(_items, key))));
+        pins = DeployPins<Pin>();
+        Drain();
+
+        Assert.All(_started, job => Assert.Equal(RaftJobState.Failed, StateOf(job)!.State));
+        Assert.Equal(TableLimits.RunningRemovals, Work().Count(work => !IsQueue(work)));
+        Assert.Equal((RaftJobState.Done, 1), Finish(Start(() => Machine.Removes(_items, Healthy))));
+        foreach (var key in Enumerable.Range(1, Last).Reverse())
+        {
+            Assert.EndsWith("which is being removed", Fails(() => Do(() => _items.Set(100, new(key)))));
+            Do(() => pins.Remove(key));
+            Assert.Equal((RaftJobState.Done, 1), Finish(_started[key - 1]));
+        }
+    }
+
+    [Fact]
     public void A_full_queue_makes_a_command_wait_and_a_step_fail_as_a_problem()
     {
         _isBroken = true;
@@ -152,6 +191,15 @@ public sealed class JobQueueSpecs : JobBench
         release.Visits((Right _) => items.Seek(), (job, _, _) => Run(1, job.Lefts, job.Rights, job.Depth));
     });
 
+    private RaftTable<int, TPin> DeployPins<TPin>()
+        where TPin : notnull
+    {
+        RaftTable<int, TPin> pins = null!;
+        _items = Deploy<Item>(
+            (release, _) => (_runs, pins) = (release.Has<int, int>("runs"), release.Has<int, TPin>("pins")));
+        return pins;
+    }
+
     /// <summary>Each <see cref="Right"/> that it starts has one level less, and starts one of each type.</summary>
     private void Run(int type, int lefts, int rights, int depth)
     {
@@ -163,6 +211,10 @@ public sealed class JobQueueSpecs : JobBench
     }
 
     private sealed record Item([RaftReferences("items", OnDelete = OnDelete.Cascade)] int? Parent);
+
+    private sealed record Pin([RaftReferences("items")] int Item);
+
+    private sealed record LoosePin([RaftReferences("items", OnDelete = OnDelete.Cascade)] int Item);
 
     [RaftType("left")]
     private sealed record Left(int Lefts = 0, int Rights = 0, int Depth = 0) : IRaftJob;

@@ -125,6 +125,15 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
+    public void A_descending_range_starts_no_job()
+    {
+        Deploy<Item>((release, items) => release.Visits((Raise _) => items.Seek().Descending(), (_, _, _) => { }));
+
+        Assert.Contains("cannot be Descending()", Record.Exception(() => Send(new Raise(Below: 1)))?.ToString());
+        Assert.False(Engine.HasChore(ClockMs));
+    }
+
+    [Fact]
     public void The_range_and_the_step_of_a_job_come_from_one_release()
     {
         Deploy<Item>((release, items) =>
@@ -275,7 +284,7 @@ public sealed class JobSpecs : JobBench
         Load(_items, 2, _ => new(5));
         var (_, second) = (Send(new Raise(Below: 10)), Send(new Raise(Below: 11)));
 
-        Assert.Equal((RaftJobState.Running, 0), Finish(second));
+        Assert.Equal((RaftJobState.Waiting, 0), Finish(second));
         isBroken = false;
 
         Assert.Equal((RaftJobState.Done, 2), Finish(second));

@@ -33,18 +33,76 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
-    public void A_reference_without_a_cascade_refuses_the_start_or_stops_the_job_if_it_comes_later()
+    public void A_reference_without_a_cascade_refuses_the_start()
     {
         Load(_nodes, 4, key => key == 4 ? new(null, Pin: 3) : new(key == 1 ? null : 1));
 
         Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 3))));
         Assert.EndsWith("because items 4 refers to it", Fails(() => Start(() => Machine.Removes(_nodes, 1))));
-        Do(() => _nodes.Remove(4));
+    }
+
+    [Fact]
+    public void An_obstacle_beyond_the_look_of_the_start_stops_the_job_before_it_removes_anything()
+    {
+        // Rows 2 to 20 pin a row that goes with them, and those after 6000 stay.
+        LoadMany(6020, key => key is 1 or 6001 ? new(null)
+            : key <= 6000 ? new(1, key <= 20 ? 21 : null) : new(null, key == 6020 ? 6000 : 6001));
+        Engine.RowsOfAChore = 3;
         var job = Start(() => Machine.Removes(_nodes, 1));
-        Do(() => _nodes.Set(4, new(null, Pin: 2)));
+
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
-        Do(() => _nodes.Remove(4));
+        Assert.Equal(
+            "items 6000 cannot be removed, because items 6020 refers to it", Assert.Single(Engine.Symptoms).Detail);
+        Do(() => _nodes.Set(6020, new(null)));
+        Engine.RowsOfAChore = 5000;
+        Assert.Equal((RaftJobState.Done, 6000), Finish(job));
+    }
+
+    [Theory]
+    [InlineData(4, null, 3)]    // a new obstacle
+    [InlineData(4, 3, null)]    // a move into the removal
+    [InlineData(3, 4, null)]    // a move out of it
+    [InlineData(3, null, null)]
+    public void No_row_enters_or_leaves_a_removal_at_any_depth(int key, int? parent, int? pin)
+    {
+        Load(_nodes, 4, one => new(one is 1 or 4 ? null : one - 1));
+        var job = Start(() => Machine.Removes(_nodes, 1));
+
+        Assert.EndsWith("which is being removed", Fails(() => Do(() => _nodes.Set(key, new(parent, pin)))));
+        Do(() => _nodes.Set(3, new(2, Pin: 4)));
         Assert.Equal((RaftJobState.Done, 3), Finish(job));
+    }
+
+    [Fact]
+    public void A_command_can_save_a_row_before_it_starts_a_removal_and_not_afterwards()
+    {
+        Load(_nodes, 6, key => new(key is 1 or 6 ? null : Math.Min(key - 1, 3)));
+        Start(() => Machine.Removes(_nodes, 6));
+
+        Assert.EndsWith("which is being removed", Fails(() => Do(() => Save(4, then: 5))));
+        Do(() => Save(4));
+        FinishChores();
+        Assert.Equal([4], Keys(_nodes.Seek));
+
+        void Save(int first, int? then = null)
+        {
+            _nodes.Set(first, new(null));
+            Machine.Removes(_nodes, 1);
+            if (then is { } second)
+                _nodes.Set(second, new(null));
+        }
+    }
+
+    [Fact]
+    public void A_cascade_that_is_too_large_and_a_chain_that_is_too_long_for_a_command_name_their_remedies()
+    {
+        LoadMany(10_100, key => new(key is 1 or 10_100 ? null : key - 1));
+
+        Assert.Contains("use StartRemoval", Fails(() => Do(() => _nodes.Remove(1))));
+        MaxCommandBytes = 16 << 20;
+        Assert.Matches("reads more than .* use StartRemoval", Fails(() => Do(() => _nodes.Remove(1))));
+        Start(() => Machine.Removes(_nodes, 10_100));
+        Assert.Contains("the rows above items 10099", Fails(() => Do(() => _nodes.Set(0, new(10_099)))));
     }
 
     [Fact]
@@ -62,9 +120,7 @@ public sealed class RemovalJobSpecs : JobBench
     [Fact]
     public void A_chain_that_is_too_long_names_a_row_whose_removal_lets_the_job_go_on()
     {
-        Engine.RowsOfAChore = 5000;
-        foreach (var keys in Enumerable.Range(1, 7010).Chunk(2000))
-            Do(() => Array.ForEach(keys, key => _nodes.Set(key, new(key == 1 ? null : key - 1))));
+        LoadMany(7010, key => new(key == 1 ? null : key - 1));
         var job = Start(() => Machine.Removes(_nodes, 1));
 
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
@@ -76,16 +132,14 @@ public sealed class RemovalJobSpecs : JobBench
     [Fact]
     public void A_long_chain_without_cascades_names_the_reference_to_clear()
     {
-        Engine.RowsOfAChore = 5000;
-        foreach (var keys in Enumerable.Range(1, 4000).Chunk(2000))
-            Do(() => Array.ForEach(keys, key => _nodes.Set(key, new(key == 1 ? null : 1, key < 3 ? null : key - 1))));
+        LoadMany(7100, key => new(key == 1 ? null : 1, key < 3 ? null : key - 1));
         var job = Start(() => Machine.Removes(_nodes, 1));
 
         Assert.Equal((RaftJobState.Failed, 0), Finish(job));
         var advice = Assert.Single(Engine.Symptoms).Detail!;
         Assert.Contains("Clear or change Pin in items ", advice);
         Do(() => _nodes.Set(int.Parse(advice.Split("Pin in items ")[1].Split(',')[0], provider: null), new(1)));
-        Assert.Equal((RaftJobState.Done, 4000), Finish(job));
+        Assert.Equal((RaftJobState.Done, 7100), Finish(job));
     }
 
     [Fact]
@@ -99,6 +153,13 @@ public sealed class RemovalJobSpecs : JobBench
         Assert.Equal((RaftJobState.Done, 0), Finish(job));
         Assert.Equal(RaftJobState.Done, Start(() => Machine.Removes(_nodes, 1)).State);
         Do(() => _nodes.Set(1, new(null)));
+    }
+
+    private void LoadMany(int count, Func<int, Node> row)
+    {
+        Engine.RowsOfAChore = 5000;
+        foreach (var keys in Enumerable.Range(1, count).Chunk(2000))
+            Do(() => Array.ForEach(keys, key => _nodes.Set(key, row(key))));
     }
 
     private sealed record Node(

@@ -18,7 +18,11 @@ internal static class JobMutants
         new("jobs: the copy of a migration misses a step", nameof(JobStep),
             "_copy?.Follow(otherBytes: 0);", "_ = _copy;") { Spec = Simulated },
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
-            "link.Parent) is not null))", "link.Parent) is { RowsDone: < 0 }))") { Spec = Simulated },
+            "Doomed.Has(parent!)", "_links.Count < 0") { Spec = Simulated },
+        new("jobs: a row leaves its removal", nameof(ReferenceChecks),
+            "if (_escape is not null)", "if (_escape is not null && _links.Count < 0)") { Spec = Simulated },
+        new("jobs: a large removal skips its check", nameof(JobStarts),
+            "IsUnchecked = isUnchecked", "IsUnchecked = isUnchecked && row is null") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a removal in the queue lets in children", nameof(TableTransaction),
             "return other is null ? null", "return other is not { RowsDone: < 0 } ? null")
         {
