@@ -20,7 +20,7 @@ internal static class JobMutants
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
             "Doomed.Has(parent!)", "_links.Count < 0") { Spec = Simulated },
         new("jobs: a row leaves its removal", nameof(ReferenceChecks),
-            "if (_escape is not null)", "if (_escape is not null && _links.Count < 0)") { Spec = Simulated },
+            "_escape is not null", "_escape is not null && _links.Count < 0") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a large removal skips its check", nameof(JobStarts),
             "IsUnchecked = isUnchecked", "IsUnchecked = isUnchecked && row is null") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a removal in the queue lets in children", nameof(TableTransaction),
