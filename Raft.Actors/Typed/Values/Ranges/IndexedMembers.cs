@@ -116,18 +116,23 @@ internal static class IndexedMembers
                 $"a {TypeNames.Show(types[unordered])} has no order. {KeyOrder.Rule}. The first property of a table's "
                 + "index can also be a RaftList or a RaftSet of these");
         var (index, isText) = (mark.Index, types.Contains(typeof(string)));
+        var texts = mark.Paths.Where((_, at) => types[at] == typeof(string)).ToList();
+        var ignoresCase = index.IgnoreCase || index.IgnoreCaseOf is not null;
         var problem = mark switch
         {
             { Index.Words: true } when types.Count > 1 || !isText || item is not null || index.RefusesDuplicates =>
                 "an index of words has one string, and is not unique",
-            { Index.IgnoreCase: true } when !isText || !types.TrueForAll(IsSingleValue) =>
+            _ when ignoresCase && (!isText || !types.TrueForAll(IsSingleValue)) =>
                 "IgnoreCase needs a string, and no record beside it. Name that record's properties one by one",
+            _ when ignoresCase && (index.IgnoreCaseOf ?? (texts is [var only] ? only : null)) != texts[^1] =>
+                "an index can ignore the case of only one string. Put that one behind the others, and name it with "
+                + "IgnoreCaseOf in place of IgnoreCase",
             { Reference.OnDelete: OnDelete.Cascade } when item is not null =>
                 "a cascade would remove the whole row for one item. Give each item a row in a table of its own",
             _ => null,
         };
         var kind = (item is null ? 0 : IndexKind.Items) | (mark.IsOfKey ? IndexKind.OfKey : 0)
-            | (index.Words ? IndexKind.Words : index.IgnoreCase ? IndexKind.IgnoresCase : 0)
+            | (index.Words ? IndexKind.Words : ignoresCase ? IndexKind.IgnoresCase : 0)
             | (Array.Exists(paths, path => path.Length > 1) ? IndexKind.Nested : 0);
         return problem is null
             ? new(paths, index.RefusesDuplicates, kind, mark.Reference)

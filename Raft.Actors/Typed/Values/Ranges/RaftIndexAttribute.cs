@@ -40,10 +40,16 @@ public sealed class RaftIndexAttribute : Attribute
     public bool UniqueInShard { get; init; }
 
     /// <summary>
-    /// Whether the last string of a table's index is compared without its case, in searches and for
-    /// <see cref="Unique"/>, by Unicode's case folding and no culture. Earlier strings, such as a tenant, keep theirs.
+    /// Whether the string of a table's index is compared without its case, in searches and for
+    /// <see cref="Unique"/>. It uses Unicode's case folding, and no culture.
     /// </summary>
     public bool IgnoreCase { get; init; }
+
+    /// <summary>
+    /// As <see cref="IgnoreCase"/>, for an index with several strings. It names the last of them. The earlier ones,
+    /// such as a tenant, keep their case.
+    /// </summary>
+    public string? IgnoreCaseOf { get; init; }
 
     /// <summary>
     /// Whether a table's index has each word of a string, in any case, for <c>SeekWords</c>. A word is a run of letters

@@ -259,6 +259,8 @@ public sealed class IndexKindSpecs : TableBench
     {
         Assert.Contains("an index of words has one string", RefusalOf<UniqueWords>());
         Assert.Contains("IgnoreCase needs a string", RefusalOf<CaselessNumber>());
+        Assert.Contains("name it with IgnoreCaseOf", RefusalOf<Ambiguous>());
+        Assert.Contains("Put that one behind the others", RefusalOf<ScopeLast>());
         Assert.Contains("has no order", RefusalOf<ItemsLast>());
         Assert.Contains("Address has no property Town", RefusalOf<Misspelled>());
 
@@ -282,7 +284,7 @@ public sealed class IndexKindSpecs : TableBench
 
     private sealed record Caseless([RaftIndex(Unique = true, IgnoreCase = true)] string Email);
 
-    [RaftIndex(nameof(Tenant), nameof(Email), nameof(Year), Unique = true, IgnoreCase = true)]
+    [RaftIndex(nameof(Tenant), nameof(Email), nameof(Year), Unique = true, IgnoreCaseOf = nameof(Email))]
     private sealed record Member(string Tenant, string Email, int Year = 0);
 
     private sealed record Address(string City);
@@ -298,6 +300,12 @@ public sealed class IndexKindSpecs : TableBench
     private sealed record Pair(int From, [RaftIndex] int To);
 
     private sealed record UniqueWords([RaftIndex(Words = true, Unique = true)] string Title);
+
+    [RaftIndex(nameof(Email), nameof(Tenant), IgnoreCase = true)]
+    private sealed record Ambiguous(string Email, string Tenant);
+
+    [RaftIndex(nameof(Email), nameof(Tenant), IgnoreCaseOf = nameof(Email))]
+    private sealed record ScopeLast(string Email, string Tenant);
 
     private sealed record CaselessNumber([RaftIndex(IgnoreCase = true)] int Day);
 
