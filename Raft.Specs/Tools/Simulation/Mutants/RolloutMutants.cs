@@ -1,6 +1,5 @@
 using Raft.Actors.Consensus;
 using Raft.Actors.Machines;
-using Raft.Specs.Pure.Tables.Handling;
 using Raft.Specs.Pure.Tables.Jobs;
 using Raft.Specs.Pure.Tables.Node;
 
