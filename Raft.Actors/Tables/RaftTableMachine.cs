@@ -149,7 +149,7 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     protected void FirstDefault(string path, object? value) => _release.AddFirstDefault(path, value);
 
     /// <summary>
-    /// Says that clients, timers and jobs from before a property of a command mean its first default, even where that
+    /// Says that clients, timers, jobs and effects from before a property mean its first default, even where that
     /// replaces a stored value. A refusal that needs this line names it. Keep it as long as such senders exist, also in
     /// a backup that you may restore.
     /// </summary>

@@ -129,7 +129,7 @@ internal sealed class CatalogBinding
     /// </summary>
     public TableCatalog WithOwnFacts { get; }
 
-    public OlderTimers OlderTimers => field ??= new(Catalog, Mismatch is null ? Declared : Catalog, Schema);
+    public OlderMessages OlderMessages => field ??= new(Catalog, Mismatch is null ? Declared : Catalog, Schema);
 
     public bool HasFacts { get; }
 

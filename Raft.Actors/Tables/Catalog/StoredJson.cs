@@ -29,10 +29,10 @@ internal static class StoredJson
     public static ReadOnlyMemory<byte> Complete(ReadOnlyMemory<byte> json, Shape stored, long revision) =>
         Write(to => Complete(to, Parse(json), new(stored, stored, null), revision));
 
-    /// <summary>Removes those that a function picks among the properties that have their defaults.</summary>
-    public static ReadOnlyMemory<byte> WithoutDefaults(ReadOnlyMemory<byte> json, Shape stored, Func<Shape, bool> of)
+    /// <summary>Removes the properties that were added after a revision, as far as they have their defaults.</summary>
+    public static ReadOnlyMemory<byte> AsOf(ReadOnlyMemory<byte> complete, Shape stored, long revision)
     {
-        return Write(to => Visit(to, Parse(json), new(stored, stored, null)));
+        return Write(to => Visit(to, Parse(complete), new(stored, stored, null)));
 
         void Visit(Utf8JsonWriter to, JsonElement value, Place place)
         {
@@ -45,10 +45,10 @@ internal static class StoredJson
             var variant = BeginRecord(to, value, place);
             foreach (var part in variant.Properties)
             {
-                if (!value.TryGetProperty(part.Name, out var known) || (IsDefault(known, variant, part) && of(part)))
+                if (part.Since > revision && IsDefault(value.GetProperty(part.Name), variant, part))
                     continue;
                 to.WritePropertyName(part.Name);
-                Visit(to, known, variant.Enter(part));
+                Visit(to, value.GetProperty(part.Name), variant.Enter(part));
             }
 
             to.WriteEndObject();

@@ -40,7 +40,7 @@ internal sealed record TableSchema(
     /// <summary>They are not sent: the leader gets <see cref="DeclaredRoot"/> as the root.</summary>
     public FirstDefaults FirstDefaults { get; init; } = FirstDefaults.None;
 
-    /// <summary>The properties of commands whose default counts as chosen.</summary>
+    /// <summary>The properties of commands and effects whose default counts as chosen.</summary>
     public ImmutableArray<string> AcceptedDefaults { get; init; } = [];
 
     /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>

@@ -186,12 +186,11 @@ internal sealed class TableRelease(Handlers handlers)
             + "name again would else get the old values.");
         var unknown = _acceptedDefaults.Except(
             from one in schema.Root.WithPaths()
-            where one.Shape.Default is not null
-            where one.Path.StartsWith(TableSchema.NameOf(MessageKind.Command, ""), StringComparison.Ordinal)
+            where one.Shape.Default is not null && OlderMessages.HasOlderSenders(one.Path)
             select one.Path);
         Require(
             !unknown.Any(),
-            $"AcceptDefault(\"{unknown.FirstOrDefault()}\") names no property of a command that has a default. Write "
+            $"AcceptDefault(\"{unknown.FirstOrDefault()}\") names no default in a command or an effect. Write "
             + "it as in command:place.Currency, or delete the line.");
         return schema;
 

@@ -23,8 +23,7 @@ internal static class CommandHash
         var json = command.Json;
         try
         {
-            json = StoredJson.WithoutDefaults(
-                StoredJson.Complete(json, stored, command.Revision), stored, part => part.Since > revision);
+            json = StoredJson.AsOf(StoredJson.Complete(json, stored, command.Revision), stored, revision);
         }
         catch (CommandFailedException)
         {

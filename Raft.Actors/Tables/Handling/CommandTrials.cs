@@ -13,7 +13,7 @@ namespace Raft.Actors.Machines;
 /// <param name="run">Runs the handler of a command in a transaction, and returns the messages that it stores.</param>
 internal sealed class CommandTrials(
     TableTransaction tables, RowChanges before, StoredMessage command,
-    Func<TableTransaction, StoredMessage, List<StoredMessage>> run)
+    Func<TableTransaction, StoredMessage, List<(StoredMessage, bool)>> run)
 {
     private const int MostRuns = 3;
 
@@ -31,12 +31,13 @@ internal sealed class CommandTrials(
         return runs.Select(one => tables.Rows.Find(row, one.Changes));
     }
 
-    /// <summary>The timers, jobs and effects of a run with the same values, or null if that fails.</summary>
-    public List<StoredMessage>? StartedAgain() => Run(command)?.Started;
+    /// <summary>Whether the handler accepts other values, and starts at least the same messages for each.</summary>
+    public bool StartSame(ForeignCommand.Lacked lacked, List<(StoredMessage Message, bool IsJob)> started) =>
+        RunAll(lacked.Property, []).ToList() is [_, ..] runs
+        && runs.TrueForAll(one => !started.Select(TextOf).Except(one.Started.Select(TextOf)).Any());
 
-    /// <summary>Those of each run with another value that succeeds.</summary>
-    public IEnumerable<List<StoredMessage>> Started(ForeignCommand.Lacked lacked) =>
-        RunAll(lacked.Property, []).Select(one => one.Started);
+    private static string TextOf((StoredMessage Message, bool IsJob) started) =>
+        Convert.ToBase64String(started.Message.Write().Span);
 
     private IEnumerable<Trial> RunAll(Shape property, string[] first) =>
         Variants(property, first).Select(Run).OfType<Trial>().Take(MostRuns);
@@ -74,5 +75,5 @@ internal sealed class CommandTrials(
         }
     }
 
-    private sealed record Trial(RowChanges Changes, List<StoredMessage> Started);
+    private sealed record Trial(RowChanges Changes, List<(StoredMessage, bool)> Started);
 }

@@ -46,44 +46,37 @@ internal sealed record ForeignCommand(
     }
 
     /// <summary>Refuses a command or a row of a job after its handler has run, if a value would be lost.</summary>
-    /// <param name="tables">The transaction.</param>
-    /// <param name="before">Its changes before the handler.</param>
-    /// <param name="started">The timers and jobs of the handler.</param>
+    /// <param name="scope">The handler.</param>
+    /// <param name="before">The changes of its transaction before it.</param>
     /// <param name="migrations">Those of the leader's release.</param>
     /// <param name="trials">Runs the handler again.</param>
-    public void Check(
-        TableTransaction tables, RowChanges before, StartedWork started, DeclaredMigrations migrations,
-        CommandTrials trials)
+    public void Check(TableScope scope, RowChanges before, DeclaredMigrations migrations, CommandTrials trials)
     {
-        CheckIgnored(tables, before, started);
+        var (tables, started) = (scope.Tables, scope.Started!);
+        var hasJob = started.Exists(one => one.IsJob);
+        CheckIgnored(tables, before, hasJob);
         foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before) : [])
         {
             if (FormsOf(tables, migrations, table).Select(form => Replaced(form, old, row, trials))
                     .FirstOrDefault(one => one is not null) is var (assumed, erased))
                 throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
         }
+
+        // All values in a timer, a job or an effect count as chosen. A job changes too many rows to rely on trials.
+        if (started is not [] && Assumed.Find(one => hasJob || !trials.StartSame(one, started)) is { } passed)
+            throw Refusal(
+                tables, passed.Path,
+                $"the {(hasJob ? "job" : "timer or effect")} that it starts could erase stored values");
     }
 
-    /// <summary>
-    /// Refuses a client or a job whose default would get into a timer, a job or an effect. For a timer,
-    /// <see cref="OlderTimers"/> has settled that before the rollout.
-    /// </summary>
-    public void CheckStarted(TableTransaction tables, StartedWork started, CommandTrials trials)
-    {
-        if (Assumed.Find(one => (!IsStored && MayHalt(one)) || started.PassesOn(one, trials)) is { } passed)
-        {
-            var work = started.HasJob ? "job" : "timer or effect";
-            throw Refusal(tables, passed.Path, $"the {work} that it starts could erase stored values");
-        }
+    /// <summary>Why a timer must not reach a failure handler, which could pass a default on; or null.</summary>
+    public string? WhyNoFailure() =>
+        Assumed is [var first, ..] ? Reason(first.Path, "the handler of its failure could erase stored values") : null;
 
-        // A client can send its command again, which is better than a timer or a job that has to wait later.
-        bool MayHalt(Lacked one) => started.HasOtherJob || (started.LeavesOut(one) && one.Property.Default != "null");
-    }
-
-    /// <summary>The part of that check which a leader that knows more would pass.</summary>
-    private void CheckIgnored(TableTransaction tables, RowChanges before, StartedWork started)
+    /// <summary>The part of the check which a leader that knows more would pass.</summary>
+    private void CheckIgnored(TableTransaction tables, RowChanges before, bool hasJob)
     {
-        if (Ignored is not null && started.HasJob)
+        if (Ignored is not null && hasJob)
             throw tables.Fail(StoredJson.Unknown(Ignored));
         foreach (var (table, old, _) in Ignored is null ? [] : ReplacedRows(tables, before))
         {
@@ -154,11 +147,11 @@ internal sealed record ForeignCommand(
     }
 
     private CommandFailedException Refusal(TableTransaction tables, string assumed, string harm) =>
-        tables.RefuseOnAllNodes($"the sender's release does not know {assumed}, so {harm}. "
-            + (IsStored
-                ? "Deploy a release whose handler avoids that"
-                : "Send it from a process whose release has that property")
-            + $", or if the default is right for older senders, add AcceptDefault(\"{assumed}\") to the constructor");
+        tables.RefuseOnAllNodes(Reason(assumed, harm));
+
+    private string Reason(string assumed, string harm) => $"the sender's release does not know {assumed}, so {harm}. "
+        + (IsStored ? "Roll back until that has run" : "Send it from a process whose release has that property")
+        + $", or if the default is right for older senders, add AcceptDefault(\"{assumed}\") to the constructor";
 
     /// <summary>The paths of an assumed property, and of a stored value that has changed because of it.</summary>
     private (string Assumed, string Stored)? Replaced(

@@ -52,6 +52,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         {
             if (tables is { Obstacle: { TooOld: not null } unknown, IsSameOnAllNodes: false } && AwaitsHandover())
                 tables.Postpone($"{unknown.Message}, so another node takes the lead");
+            if (scope.WhyNoFailure is { } why && tables.Obstacle is not { IsTemporary: true })
+                tables.Postpone(why);
 
             // The handler may have turned the real cause into an exception of its own.
             var cause = tables.Obstacle ?? scope.Missing;
@@ -124,10 +126,10 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             return new(command, step => step(tables, command));
         return foreign.Chosen is { } chosen ? throw StoredJson.Unknown(chosen) : new(command, step =>
         {
-            var check = Watch(scope, tables.Rows.Changes.Copy(), foreign, (message, command), step);
+            var check = Watch(scope, tables.Rows.Changes.Copy(), foreign, message, step);
             step(tables, command);
             tables.ThrowIfFailed();
-            check(EntryCause.Client);
+            check();
         });
     }
 
@@ -137,7 +139,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             return written;
         tables.Writes(release.ShapeOf(message.GetType()), tables.HasMetUnknown ? HiddenMark.NoneIn(message) : null);
         var stored = StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision };
-        return ((HandlerScope.Find(Handlers) as TableScope)?.OnStart?.Invoke(message, stored) ?? stored).Write();
+        (HandlerScope.Find(Handlers) as TableScope)?.Started?.Add((stored, message is IRaftJob));
+        return stored.Write();
     }
 
     // The code that the node calls outside of requests sees no tables.
@@ -174,7 +177,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
-        var check = isChecked && foreign is not null ? Watch(scope, before, foreign, (message, command), Again) : null;
+        var check = isChecked && foreign is not null ? Watch(scope, before, foreign, message, Again) : null;
+        scope.WhyNoFailure = cause == EntryCause.Timer && Handlers.Failures.HasAny ? foreign?.WhyNoFailure() : null;
         tables.CommandName = message.Name;
         tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -182,7 +186,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (scope.Missing is { } caught)
             throw caught;
         tables.CheckReferences();
-        check?.Invoke(cause);
+        check?.Invoke();
         if (cause == EntryCause.Client)
         {
             CallerShapes.Check(tables, caller, own);
@@ -204,35 +208,23 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     }
 
     /// <summary>Call it before a handler. It returns the check for afterwards.</summary>
-    private Action<EntryCause> Watch(
-        TableScope scope, RowChanges before, ForeignCommand foreign, (StoredMessage Stored, object Value) command,
+    private Action Watch(
+        TableScope scope, RowChanges before, ForeignCommand foreign, StoredMessage command,
         Action<TableTransaction, object> run)
     {
-        var (work, started) = (scope.PendingWork, new StartedWork(scope.Tables, command.Value, foreign.Assumed));
-        scope.OnStart = started.Add;
-        return cause =>
-        {
-            var trials = new CommandTrials(scope.Tables, before, command.Stored, Try);
-            foreign.Check(scope.Tables, before, started, release.Migrations, trials);
-            if (cause != EntryCause.Timer)
-                foreign.CheckStarted(scope.Tables, started, trials);
-        };
+        (var work, scope.Started) = (scope.PendingWork, []);
+        return () => foreign.Check(scope, before, release.Migrations, new(scope.Tables, before, command, Try));
 
-        List<StoredMessage> Try(TableTransaction tables, StoredMessage variant)
+        List<(StoredMessage, bool)> Try(TableTransaction tables, StoredMessage variant)
         {
-            List<StoredMessage> commands = [];
             using var own = new TableScope(Handlers, tables, work, scope.Context)
             {
                 Stamp = scope.Stamp,
                 Leader = scope.Leader,
-                OnStart = (_, one) =>
-                {
-                    commands.Add(one);
-                    return one;
-                },
+                Started = [],
             };
             run(tables, Read(tables.Binding, MessageKind.Command, variant, Handlers.OfCommand(variant.Name)!.Type));
-            return commands;
+            return own.Started;
         }
     }
 

@@ -96,7 +96,7 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public TableFit Fit => Mismatch is null ? _applied.Binding.Fit : TableFit.Incompatible;
 
     /// <summary>Why the release must not lead or declare, or null. Later entries can end that.</summary>
-    public string? Mismatch => _applied.Binding.Mismatch ?? _applied.Binding.OlderTimers.WhyRefused(_applied.Work)
+    public string? Mismatch => _applied.Binding.Mismatch ?? _applied.Binding.OlderMessages.WhyRefused(_applied.Work)
         ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
 
     /// <summary>Whether the applied log has the level <see cref="FeatureLevel.SafeDefaults"/>.</summary>

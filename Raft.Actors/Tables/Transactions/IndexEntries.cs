@@ -88,7 +88,10 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             var (had, has) = (before.In(index, columns), after.In(index, columns));
             if (index.HasSeveralEntries)
                 (hadBytes, hasBytes) = (hadBytes + BytesOf(had), hasBytes + BytesOf(has));
-            foreach (var gone in build is { IsAbandoned: true } ? [] : IndexValues.Except(had, has))
+
+            // A build leaves out a row with too many items or words, and their deletions would be too large as well.
+            var lost = build is { IsAbandoned: true } ? [] : IndexValues.Except(had, has);
+            foreach (var gone in build is not null && index.HasSeveralEntries ? Stored(lost) : lost)
                 tables.Rows.Put(KeyOf(gone.Bytes), build is null ? FormerRow.Of(EntryOf(gone.Bytes)) : default);
             foreach (var added in IndexValues.Except(has, had))
             {
@@ -159,6 +162,18 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
             + "raft.max-command-size), which is too much to remove the row. Each entry repeats the key: use a shorter "
             + "one, or fewer items and words"
         : null;
+
+    private IndexValue[] Stored(IndexValue[] values)
+    {
+        var stored = new List<IndexValue>();
+        foreach (var value in values)
+        {
+            if (tables.Rows.Find(KeyOf(value.Bytes)) is not null)
+                stored.Add(value);
+        }
+
+        return [.. stored];
+    }
 
     /// <summary>The size of the removal of a row's items and words from some indexes.</summary>
     private long BytesOf(IndexValues row, Func<TableIndex, bool> includes) => BytesOf(table.Indexes

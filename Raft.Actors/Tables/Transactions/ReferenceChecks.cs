@@ -68,7 +68,9 @@ internal sealed class ReferenceChecks(TableTransaction tables)
             from left in IndexValues.Except(before.In(one.Index, one.Columns), after.In(one.Index, one.Columns))
             where Doomed.Has(tables.Binding[one.Index.Parent!].KeyOf(left.Key.Span))
             select IndexEntries.Refusal(
-                table, one.Index, $"{RefersTo(old, one.Index, left)} and cannot leave that row, which is being removed",
+                table, one.Index,
+                $"{RefersTo(old, one.Index, left)} and, unless you cancel the job, cannot leave that row, which is "
+                + "being removed",
                 KindOf(one.Index));
         _escape ??= escapes.FirstOrDefault();
     }

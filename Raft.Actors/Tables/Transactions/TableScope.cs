@@ -9,8 +9,11 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
 
     public TableTransaction Tables => tables;
 
-    /// <summary>Gets the message of each timer, job or effect of the handler, and returns what to store.</summary>
-    public Func<object, StoredMessage, StoredMessage>? OnStart { get; set; }
+    /// <summary>Collects the timers, jobs and effects that the handler starts, or is null.</summary>
+    public List<(StoredMessage Message, bool IsJob)>? Started { get; set; }
+
+    /// <summary>Why the command must wait if it fails, or null.</summary>
+    public string? WhyNoFailure { get; set; }
 
     /// <summary>The transaction of a machine's handler that runs on this thread, or null.</summary>
     public static TableTransaction? TablesOf(Handlers machine) => (Find(machine) as TableScope)?.Tables;

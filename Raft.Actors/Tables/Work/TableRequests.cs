@@ -72,7 +72,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
         var (next, differences) =
             CatalogMerge.Of(Catalog, schema with { FoundsAtOldest = tables.Binding.Release.FoundsAtOldest });
         var mismatch = CatalogAdvice.For(differences, Catalog)
-            ?? new OlderTimers(Catalog, next, schema).WhyRefused(tables.Before.Work);
+            ?? new OlderMessages(Catalog, next, schema).WhyRefused(tables.Before.Work);
         if (mismatch is not null)
             throw new CommandFailedException($"this release would misread the tables: {mismatch}");
         if (tables.Binding.Fit == TableFit.Fits

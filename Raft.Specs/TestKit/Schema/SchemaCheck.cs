@@ -92,7 +92,7 @@ internal static class SchemaCheck
     private static TableCatalog Declare(TableCatalog catalog, TableSchema schema)
     {
         var binding = new CatalogBinding(catalog, schema);
-        if (binding.Mismatch is { } why)
+        if ((binding.Mismatch ?? binding.OlderMessages.WhyRefused(PendingWork.Empty)) is { } why)
             throw new RaftCatalogException($"A node would refuse this release. {why}" + (
                 catalog.Version <= schema.Oldest || catalog.Version > schema.Newest ? ""
                 : $" If no group has activated version {catalog.Version} yet, you can still change it: go back to the "

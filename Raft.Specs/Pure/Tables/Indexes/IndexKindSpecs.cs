@@ -232,9 +232,9 @@ public sealed class IndexKindSpecs : TableBench
     }
 
     [Fact]
-    public void A_new_index_names_a_row_that_it_would_give_too_many_entries()
+    public void A_new_index_names_a_row_that_it_would_give_too_many_entries_and_lets_a_command_remove_it()
     {
-        Load(Deploy<User>(), 1, _ => new(Numbers(1200)));
+        Load(Deploy<User>(), 1, _ => new(Numbers(3000)));
         MaxCommandBytes = 40_000;
 
         var users = Deploy<Wordy>();
@@ -242,6 +242,8 @@ public sealed class IndexKindSpecs : TableBench
 
         var build = Assert.Single(Read(() => users.Access.Current.Jobs));
         Assert.Contains("too much to remove the row", Assert.Single(build.Problems));
+        Do(() => users.Remove(1));
+        Assert.Equal(0, Read(() => users.Count));
     }
 
     [Fact]

@@ -41,10 +41,8 @@ public sealed class JobReleaseSpecs : JobBench
         DeployOld();
         Do(() => Machine.Later(new OldRate(8)));
         DeployNew();
-        Tick();
-        FinishChores();
-        Assert.Equal(new(1, "JPY"), Read(() => _items[1]));
-        Assert.Contains("add AcceptDefault(\"command:rate.Currency\")", Assert.Single(Engine.Symptoms).Detail);
+        Assert.Contains("add AcceptDefault(\"command:rate.Currency\")", Record.Exception(Tick).Message);
+        Assert.False(Engine.HasChore(ClockMs));
     }
 
     [Fact]

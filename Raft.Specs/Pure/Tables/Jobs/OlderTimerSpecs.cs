@@ -2,7 +2,7 @@ using Raft.Actors.Machines;
 
 namespace Raft.Specs.Pure.Tables.Jobs;
 
-/// <summary>No timer replaces a stored value by a default that nobody has chosen or accepted.</summary>
+/// <summary>No timer or effect replaces a stored value by a default that nobody has chosen or accepted.</summary>
 public sealed class OlderTimerSpecs : JobBench
 {
     private const string Line = "AcceptDefault(\"command:expire.Reason\")";
@@ -39,15 +39,41 @@ public sealed class OlderTimerSpecs : JobBench
     }
 
     [Fact]
-    public void A_timer_that_restarts_itself_runs_on_and_still_lacks_the_property()
+    public void It_also_waits_instead_of_passing_the_default_on_to_another_timer()
     {
         StartLate(new OldExpire(Rounds: 2));
-        DeployNew(new(true, "on hold"));
+        DeployNew(new(true));
 
-        Tick();
-        Tick();
+        Assert.Contains("the timer or effect that it starts could erase", Record.Exception(Tick).Message);
+    }
 
-        Assert.Contains("would erase the stored value of items.Reason", Record.Exception(Tick).Message);
+    [Fact]
+    public void Or_to_the_handler_of_its_failure()
+    {
+        StartLate(new OldExpire(Rounds: -1));
+        Deploy<Booking>((release, _) =>
+        {
+            DeclareNew(release);
+            release.Recovers(() => new Archive());
+        });
+
+        Assert.Contains("the handler of its failure could erase", Record.Exception(Tick).Message);
+        Assert.Equal(1, Pending.TimerCount);
+    }
+
+    /// <summary>The old release goes on emitting it during the rollout.</summary>
+    [Fact]
+    public void A_new_property_of_an_effect_must_be_accepted_even_if_none_is_pending()
+    {
+        Deploy<OldBooking>((release, _) => release.Runs((NewNotify _) => { }));
+        Assert.EndsWith("AcceptDefault(\"effect:notify.Tier\");", Engine.Mismatch);
+
+        Deploy<OldBooking>((release, _) =>
+        {
+            release.Runs((NewNotify _) => { });
+            release.Accepts("effect:notify.Tier");
+        });
+        Assert.Equal(TableFit.Fits, Engine.Fit);
     }
 
     [Fact]
@@ -55,7 +81,7 @@ public sealed class OlderTimerSpecs : JobBench
     {
         Action<Book>[] handlers =
         [
-            _ => Machine.Later(new Archive($"{Guid.NewGuid()}")),
+            _ => Machine.Later(new Archive()),
             _ => Machine.Emits(new Notify("booked")),
             book =>
             {
@@ -69,9 +95,6 @@ public sealed class OlderTimerSpecs : JobBench
             DeployNew(new(true), starts: starts);
             Assert.True(Send(new OldBook()));
         }
-
-        // That command has always had its own label, so the handler has given it.
-        Assert.Contains("\"Label\"", System.Text.Encoding.UTF8.GetString(Pending.Timers.Min!.Command.Span));
     }
 
     [Fact]
@@ -80,7 +103,7 @@ public sealed class OlderTimerSpecs : JobBench
         Action<Book>[] handlers =
         [
             book => Machine.Later(new Expire(Reason: book.Label)),
-            book => Machine.Later(new Archive($"{book.Label.Length}")),
+            book => Machine.Later(new Archive($"{DateTime.UtcNow.AddDays(book.Label.Length):O}")),
             book => Machine.Emits(new Notify(book.Label)),
             book => Machine.Later(new Archive(book.Label == "none" ? "old" : throw new CommandFailedException("no"))),
             book =>
@@ -104,7 +127,7 @@ public sealed class OlderTimerSpecs : JobBench
     [InlineData("command:expire")]
     [InlineData("items.Reason")]
     public void A_line_that_names_no_default_of_a_command_is_refused(string path) => Assert.Contains(
-        "names no property of a command that has a default",
+        "names no default in a command or an effect",
         Record.Exception(() => DeployNew(new(true), accepts: path)).Message);
 
     /// <summary>Starts a timer in a rollback, when the catalog has the new properties already.</summary>
@@ -143,6 +166,7 @@ public sealed class OlderTimerSpecs : JobBench
         });
         release.Does((Expire expire) =>
         {
+            ArgumentOutOfRangeException.ThrowIfNegative(expire.Rounds);
             if (expire.Rounds > 0)
                 release.Later(expire with { Rounds = expire.Rounds - 1 });
             else
@@ -173,4 +197,7 @@ public sealed class OlderTimerSpecs : JobBench
 
     [RaftType("notify")]
     private sealed record Notify(string Text) : IRaftEffect;
+
+    [RaftType("notify")]
+    private sealed record NewNotify(string Text, string? Tier = null) : IRaftEffect;
 }

@@ -19,11 +19,8 @@ public sealed class PassedOnValueSpecs : JobBench
         Assert.Contains("the job that it starts could erase", NeedsUpgrade(() => Send(new OldAsk())));
 
     [Fact]
-    public void It_can_send_a_job_itself_if_the_property_that_it_lacks_defaults_to_null()
-    {
-        Assert.Equal((RaftJobState.Done, 1), Finish(Send(new OldDiscount(7))));
-        Assert.Equal(new(7, "Ada"), Read(() => _items[1]));
-    }
+    public void Neither_can_it_send_a_job_itself_that_has_gained_a_property() =>
+        Assert.Contains("AcceptDefault(\"command:discount.Reason\")", NeedsUpgrade(() => Send(new OldDiscount(7))));
 
     [Fact]
     public void A_timer_whose_null_would_clear_a_value_waits_for_a_release_that_knows_it()

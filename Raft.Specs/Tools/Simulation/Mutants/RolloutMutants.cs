@@ -29,7 +29,7 @@ internal static class RolloutMutants
             "Ignored is null ? []", "Ignored is not \"\" ? []") { Spec = Simulated },
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?") { Spec = Simulated },
-        new("rollouts: a release gives pending timers a default", nameof(OlderTimers),
+        new("rollouts: a release gives pending timers a default", nameof(OlderMessages),
             "_gained.Count == 0", "_gained.Count >= 0") { Spec = nameof(OlderTimerSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
             "UnseenValues.Mark(reply, [.. tables.Hidden.Names])", "reply") { Spec = Simulated },
