@@ -10,14 +10,13 @@ namespace Raft.Actors.Machines;
 /// <param name="tables">The transaction, after the real run.</param>
 /// <param name="before">Its changes before that run.</param>
 /// <param name="command">The command.</param>
-/// <param name="run">Runs the handler of a command in a transaction, and returns the messages that it stores.</param>
+/// <param name="run">Runs the handler of a command in a transaction.</param>
 internal sealed class CommandTrials(
-    TableTransaction tables, RowChanges before, StoredMessage command,
-    Func<TableTransaction, StoredMessage, List<(StoredMessage, bool)>> run)
+    TableTransaction tables, RowChanges before, StoredMessage command, Action<TableTransaction, StoredMessage> run)
 {
     private const int MostRuns = 3;
 
-    private readonly Dictionary<(string Lacked, string Stored), List<Trial>> _known = [];
+    private readonly Dictionary<(string Lacked, string Stored), List<RowChanges>> _known = [];
 
     /// <summary>What a row becomes in each run that succeeds; null where it is missing then.</summary>
     /// <param name="row">The row.</param>
@@ -27,22 +26,12 @@ internal sealed class CommandTrials(
     public IEnumerable<Row?> Of(Row row, ForeignCommand.Lacked lacked, string path, JsonElement lost)
     {
         if (!_known.TryGetValue((lacked.Path, path), out var runs))
-            _known[(lacked.Path, path)] = runs = [.. RunAll(lacked.Property, [lost.GetRawText()])];
-        return runs.Select(one => tables.Rows.Find(row, one.Changes));
+            _known[(lacked.Path, path)] = runs =
+                [.. Variants(lacked.Property, lost).Select(Run).OfType<RowChanges>().Take(MostRuns)];
+        return runs.Select(changes => tables.Rows.Find(row, changes));
     }
 
-    /// <summary>Whether the handler accepts other values, and starts at least the same messages for each.</summary>
-    public bool StartSame(ForeignCommand.Lacked lacked, List<(StoredMessage Message, bool IsJob)> started) =>
-        RunAll(lacked.Property, []).ToList() is [_, ..] runs
-        && runs.TrueForAll(one => !started.Select(TextOf).Except(one.Started.Select(TextOf)).Any());
-
-    private static string TextOf((StoredMessage Message, bool IsJob) started) =>
-        Convert.ToBase64String(started.Message.Write().Span);
-
-    private IEnumerable<Trial> RunAll(Shape property, string[] first) =>
-        Variants(property, first).Select(Run).OfType<Trial>().Take(MostRuns);
-
-    private IEnumerable<StoredMessage> Variants(Shape property, string[] first)
+    private IEnumerable<StoredMessage> Variants(Shape property, JsonElement lost)
     {
         var shapes = tables.Binding[MessageKind.Command, command.Name];
         var whole = StoredJson.Parse(StoredJson.Complete(command.Json, shapes.Stored, command.Revision));
@@ -50,19 +39,20 @@ internal sealed class CommandTrials(
             .Where(one => ReferenceEquals(one.Place.VariantOf(one.Value).Stored.Find(property.Name), property))
             .Select(one => one.Value.GetProperty(property.Name)).ToList();
         return values.Take(1)
-            .SelectMany(value => first.Concat(OtherValues.For(value, property)).Except([value.GetRawText()]))
+            .SelectMany(value => OtherValues.For(value, property).Prepend(lost.GetRawText())
+                .Except([value.GetRawText()]))
             .Select(other => new StoredMessage(command.Name, OtherValues.Replace(whole, values, other)));
     }
 
-    private Trial? Run(StoredMessage variant)
+    private RowChanges? Run(StoredMessage variant)
     {
         (var after, tables.Rows.Changes) = (tables.Rows.Changes, before.Copy());
         try
         {
             var aside = tables.Aside(tables.MaxResultBytes);
-            var started = run(aside, variant);
+            run(aside, variant);
             aside.ThrowIfFailed();
-            return new(tables.Rows.Changes, started);
+            return tables.Rows.Changes;
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)
         {
@@ -74,6 +64,4 @@ internal sealed class CommandTrials(
             tables.Rows.Changes = after;
         }
     }
-
-    private sealed record Trial(RowChanges Changes, List<(StoredMessage, bool)> Started);
 }

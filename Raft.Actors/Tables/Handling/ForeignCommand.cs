@@ -53,7 +53,7 @@ internal sealed record ForeignCommand(
     public void Check(TableScope scope, RowChanges before, DeclaredMigrations migrations, CommandTrials trials)
     {
         var (tables, started) = (scope.Tables, scope.Started!);
-        var hasJob = started.Exists(one => one.IsJob);
+        var hasJob = started.Exists(one => one is IRaftJob);
         CheckIgnored(tables, before, hasJob);
         foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before) : [])
         {
@@ -62,16 +62,17 @@ internal sealed record ForeignCommand(
                 throw Refusal(tables, assumed, $"the command would erase the stored value of {erased}");
         }
 
-        // All values in a timer, a job or an effect count as chosen. A job changes too many rows to rely on trials.
-        if (started is not [] && Assumed.Find(one => hasJob || !trials.StartSame(one, started)) is { } passed)
+        // All values in a timer, a job or an effect count as chosen, and nothing tells where they have come from.
+        if (started is not [] && Assumed is [var passed, ..])
             throw Refusal(
                 tables, passed.Path,
                 $"the {(hasJob ? "job" : "timer or effect")} that it starts could erase stored values");
     }
 
-    /// <summary>Why a timer must not reach a failure handler, which could pass a default on; or null.</summary>
-    public string? WhyNoFailure() =>
-        Assumed is [var first, ..] ? Reason(first.Path, "the handler of its failure could erase stored values") : null;
+    /// <summary>Why code that no check can follow must not get this request, or null.</summary>
+    /// <param name="code">A handler of failures or of effects.</param>
+    public string? WhyNotFor(string code) =>
+        Assumed is [var first, ..] ? Reason(first.Path, $"{code} could erase stored values") : null;
 
     /// <summary>The part of the check which a leader that knows more would pass.</summary>
     private void CheckIgnored(TableTransaction tables, RowChanges before, bool hasJob)

@@ -138,9 +138,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (Current is not { } tables)
             return written;
         tables.Writes(release.ShapeOf(message.GetType()), tables.HasMetUnknown ? HiddenMark.NoneIn(message) : null);
-        var stored = StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision };
-        (HandlerScope.Find(Handlers) as TableScope)?.Started?.Add((stored, message is IRaftJob));
-        return stored.Write();
+        (HandlerScope.Find(Handlers) as TableScope)?.Started?.Add(message);
+        return (StoredMessage.Read(written)!.Value with { Revision = tables.Catalog.Revision }).Write();
     }
 
     // The code that the node calls outside of requests sees no tables.
@@ -178,7 +177,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
         var check = isChecked && foreign is not null ? Watch(scope, before, foreign, message, Again) : null;
-        scope.WhyNoFailure = cause == EntryCause.Timer && Handlers.Failures.HasAny ? foreign?.WhyNoFailure() : null;
+        if (foreign is not null && cause == EntryCause.Timer && Handlers.Failures.HasOneFor(handler.Type))
+            scope.WhyNoFailure = foreign.WhyNotFor("the handler of its failure");
         tables.CommandName = message.Name;
         tables.Runs(handler.Code, command);
         var written = Bytes.WriteJson(handler.Run(command), handler.Reply, Purpose.Answer);
@@ -215,16 +215,11 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         (var work, scope.Started) = (scope.PendingWork, []);
         return () => foreign.Check(scope, before, release.Migrations, new(scope.Tables, before, command, Try));
 
-        List<(StoredMessage, bool)> Try(TableTransaction tables, StoredMessage variant)
+        void Try(TableTransaction tables, StoredMessage variant)
         {
-            using var own = new TableScope(Handlers, tables, work, scope.Context)
-            {
-                Stamp = scope.Stamp,
-                Leader = scope.Leader,
-                Started = [],
-            };
+            using var own =
+                new TableScope(Handlers, tables, work, scope.Context) { Stamp = scope.Stamp, Leader = scope.Leader };
             run(tables, Read(tables.Binding, MessageKind.Command, variant, Handlers.OfCommand(variant.Name)!.Type));
-            return own.Started;
         }
     }
 
@@ -277,6 +272,9 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     {
         binding.CheckFits();
         var shapes = binding[kind, message.Name];
+        if (kind == MessageKind.Effect && shapes.HasDefaults
+            && ForeignCommand.Of(message, shapes, binding.Schema)?.WhyNotFor("the effect's result") is { } why)
+            throw TableFailure.NeedsUpgrade(why);
         if (shapes.IsSame && message.Revision >= binding.Catalog.ActivatedAt
             && release.Format.Read("", message.Json, type).Value is { } plain)
             return plain;

@@ -8,9 +8,6 @@ internal sealed class FailureHandlers(Handlers handlers)
 {
     private readonly List<(Type Type, bool IsEffect, Func<object, RaftFailure, IAnyRaftCommand?> Run)> _all = [];
 
-    /// <summary>Whether there is one for any command.</summary>
-    public bool HasAny => _all.Exists(one => !one.IsEffect);
-
     /// <summary>The failure with which an entry ends a timer or an effect, or null.</summary>
     /// <param name="before">The pending work before the entry.</param>
     /// <param name="entry">The entry as it was proposed.</param>
@@ -36,6 +33,8 @@ internal sealed class FailureHandlers(Handlers handlers)
             FailureKind kind, string name, ReadOnlyMemory<byte> subject, string why) =>
             (new UnhandledFailure(index, kind, name, TypedBytes.NameIn(subject) ?? "", why), subject);
     }
+
+    public bool HasOneFor(Type command) => _all.Exists(one => !one.IsEffect && one.Type.IsAssignableFrom(command));
 
     public void Add<T>(bool isEffect, Func<T, RaftFailure, IAnyRaftCommand?> handler)
     {

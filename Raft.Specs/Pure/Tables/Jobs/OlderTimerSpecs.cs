@@ -77,41 +77,32 @@ public sealed class OlderTimerSpecs : JobBench
     }
 
     [Fact]
-    public void An_old_client_can_start_timers_and_effects_that_get_nothing_from_what_it_lacks()
+    public void An_effect_waits_after_the_rollback_of_a_release_that_had_given_its_property_up()
     {
-        Action<Book>[] handlers =
-        [
-            _ => Machine.Later(new Archive()),
-            _ => Machine.Emits(new Notify("booked")),
-            book =>
-            {
-                if (book.Label != "none")
-                    Machine.Emits(new Notify(book.Label));
-                Machine.Later(new Archive());
-            },
-        ];
-        foreach (var starts in handlers)
+        Deploy<OldBooking>((release, _) =>
         {
-            DeployNew(new(true), starts: starts);
-            Assert.True(Send(new OldBook()));
-        }
+            release.Runs((NewNotify _) => { });
+            release.Accepts("effect:notify.Tier");
+        });
+        DeployOld();
+        Do(() => Machine.Emits(new Notify("booked")));
+        Deploy<OldBooking>((release, _) => release.Runs((NewNotify _) => { }));
+
+        var stored = Engine.Active.Handlers.Stored!;
+        var read = stored.Read(MessageKind.Effect, Pending.Effects[0].Effect, typeof(NewNotify));
+
+        Assert.Contains("AcceptDefault(\"effect:notify.Tier\")", read.Problem);
     }
 
+    /// <summary>No trial could prove that a value, a delay or a name is independent of the default.</summary>
     [Fact]
-    public void It_cannot_start_one_that_may_depend_on_the_default_unless_the_release_accepts_that()
+    public void An_old_client_starts_a_timer_or_an_effect_only_if_the_release_accepts_the_default()
     {
         Action<Book>[] handlers =
         [
-            book => Machine.Later(new Expire(Reason: book.Label)),
-            book => Machine.Later(new Archive($"{DateTime.UtcNow.AddDays(book.Label.Length):O}")),
+            book => Machine.Later(new Archive(book.Label is "de" or "fr" ? book.Label : "en")),
+            book => Machine.Later(new Archive(), seconds: book.Label.Length),
             book => Machine.Emits(new Notify(book.Label)),
-            book => Machine.Later(new Archive(book.Label == "none" ? "old" : throw new CommandFailedException("no"))),
-            book =>
-            {
-                Machine.Later(new Archive(book.Label == "none" ? "basic" : "gold"));
-                if (book.Label != "none")
-                    Machine.Later(new Archive("welcome"), name: "another");
-            },
         ];
         foreach (var starts in handlers)
         {
