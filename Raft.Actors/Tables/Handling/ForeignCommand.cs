@@ -53,7 +53,7 @@ internal sealed record ForeignCommand(
     public void Check(TableScope scope, RowChanges before, DeclaredMigrations migrations, CommandTrials trials)
     {
         var (tables, started) = (scope.Tables, scope.Started!);
-        var hasJob = started.Exists(one => one is IRaftJob);
+        var hasJob = started.Exists(one => one is IRaftJob or TableJob);
         CheckIgnored(tables, before, hasJob);
         foreach (var (table, old, row) in Assumed.Count > 0 ? ReplacedRows(tables, before) : [])
         {
@@ -67,10 +67,13 @@ internal sealed record ForeignCommand(
             throw Refusal(
                 tables, passed.Path,
                 $"the {(hasJob ? "job" : "timer or effect")} that it starts could erase stored values");
+        if (Assumed is [var lacked, ..] && tables.Rows.Changes.All.Any(row =>
+                row.Table == TableHead.Data && row.IsDeleted && tables.Rows.Find(row, before) is not null))
+            throw Refusal(tables, lacked.Path, "the command could remove rows that it does not mean");
     }
 
     /// <summary>Why code that no check can follow must not get this request, or null.</summary>
-    /// <param name="code">A handler of failures or of effects.</param>
+    /// <param name="code">A job, or a handler of failures or of effects.</param>
     public string? WhyNotFor(string code) =>
         Assumed is [var first, ..] ? Reason(first.Path, $"{code} could erase stored values") : null;
 

@@ -115,7 +115,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
     /// <summary>
     /// Reads the command of a job. Another release may have started it, so each row is checked like a client's command.
     /// </summary>
-    /// <exception cref="CommandFailedException">This release would ignore one of its values.</exception>
+    /// <exception cref="CommandFailedException">This release would ignore a value, or assume one.</exception>
     public JobCommand OfJob(TableScope scope, ReadOnlyMemory<byte> stored)
     {
         var (tables, message) = (scope.Tables, StoredMessage.Read(stored)!.Value);
@@ -124,6 +124,8 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         var own = Handlers.OfCommand(message.Name)!.ShapesIn(release.Format);
         if (Foreign(tables, MessageKind.Command, message, own) is not { } foreign)
             return new(command, step => step(tables, command));
+        if (foreign.WhyNotFor("the job") is { } why)
+            throw tables.RefuseOnAllNodes(why);
         return foreign.Chosen is { } chosen ? throw StoredJson.Unknown(chosen) : new(command, step =>
         {
             var check = Watch(scope, tables.Rows.Changes.Copy(), foreign, message, step);

@@ -25,6 +25,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
     public RaftJob Removal(TableAccess table, object key)
     {
         var (name, row) = table.Find(table.ToChange(), key);
+        _scope.Started?.Add(JobOf(JobKind.Remove, table));
         var bytes = table.BoundIn(Tables).KeyIn(name);
         if (Tables.RemovalOf(table.Name, bytes) is { } running)
             return new JobRecords(Tables).StateOf(running)!;

@@ -9,7 +9,7 @@ internal sealed class TableScope(Handlers handlers, TableTransaction tables, Pen
 
     public TableTransaction Tables => tables;
 
-    /// <summary>Collects the messages of the timers, jobs and effects that the handler starts, or is null.</summary>
+    /// <summary>Collects the timers, jobs, removals and effects that the handler starts, or is null.</summary>
     public List<object>? Started { get; set; }
 
     /// <summary>Why the command must wait if it fails, or null.</summary>

@@ -28,7 +28,7 @@ public sealed class ProgramSimulationSpecs
             .. Enum.GetNames<SearchKind>().Select(kind => $"search {kind} finds rows"),
             "a dropped index", "a cascade", "a parent that stays", "a refused orphan", "a job across releases",
             "a job across a change of its range", "a job across the switch of its table",
-            "a timer that waits", "an edit by a timer that lacks a value", "an edit by a job that lacks a value",
+            "a timer that waits", "an edit by a timer", "an edit by a job",
         ];
         Assert.Empty(SpecRun.Size([], expected).Except(seen));
     }

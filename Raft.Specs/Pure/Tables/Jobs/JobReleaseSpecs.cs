@@ -120,16 +120,17 @@ public sealed class JobReleaseSpecs : JobBench
     }
 
     [Fact]
-    public void A_new_leader_continues_an_old_one_until_a_default_would_replace_a_value()
+    public void A_new_leader_continues_an_old_one_only_if_it_accepts_the_default()
     {
-        Load(_items, 4, _ => new(1));
         DeployOld();
         var job = Send(new OldRate(7));
 
         DeployNew();
+        Assert.Equal((RaftJobState.Waiting, 0), Finish(job));
+        DeployNew(accepts: "command:rate.Currency");
 
-        Assert.Equal((RaftJobState.Waiting, 4), Finish(job));
-        Assert.Equal((new Priced(7), new Priced(1, "JPY")), Read(() => (_items[4], _items[5])));
+        Assert.Equal((RaftJobState.Done, 6), Finish(job));
+        Assert.Equal(new Priced(7), Read(() => _items[5]));
     }
 
     private void DeployOld() => DeployOld([]);
@@ -145,8 +146,10 @@ public sealed class JobReleaseSpecs : JobBench
         release.Does((OldPrice price) => items.Set(1, items[1] with { Cents = price.Cents }));
     });
 
-    private void DeployNew() => _items = Deploy<Priced>((release, items) =>
+    private void DeployNew(string? accepts = null) => _items = Deploy<Priced>((release, items) =>
     {
+        if (accepts is not null)
+            release.Accepts(accepts);
         release.Visits(
             (Rate _) => items.Seek(),
             (job, key, item) => items.Set(key, item with { Cents = job.Cents, Currency = job.Currency }));

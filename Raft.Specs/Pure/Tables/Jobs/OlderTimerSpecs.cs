@@ -113,6 +113,18 @@ public sealed class OlderTimerSpecs : JobBench
         }
     }
 
+    [Fact]
+    public void Neither_does_it_remove_a_row_directly_or_by_a_job()
+    {
+        foreach (var removes in new Action<Book>[] { _ => _bookings.Remove(1), _ => Machine.Removes(_bookings, 1) })
+        {
+            DeployNew(new(true), starts: removes);
+
+            Assert.Contains("AcceptDefault(\"command:book.Label\")", NeedsUpgrade(() => Send(new OldBook())));
+            Assert.Equal((1, false), (Read(() => _bookings.Count), Engine.HasChore(ClockMs)));
+        }
+    }
+
     [Theory]
     [InlineData("command:expire.Reasn")]
     [InlineData("command:expire")]

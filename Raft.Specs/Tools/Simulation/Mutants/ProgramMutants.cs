@@ -27,10 +27,6 @@ internal static class ProgramMutants
         // No value is replaced or ignored for lack of its property, and only what is named is discarded.
         Of("an old leader ignores a chosen value", nameof(TableHandlers),
             "isChecked && foreign?.Chosen", "!isChecked && foreign?.Chosen"),
-        Of("a timer's default replaces a value", nameof(TableHandlers),
-            "cause is EntryCause.Client or EntryCause.Timer", "cause is EntryCause.Client"),
-        Of("a default becomes a chosen value in a timer", nameof(ForeignCommand),
-            "started is not [] &&", "started.Count < 0 &&"),
         Of("an old sender's default replaces a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?"),
         OfCopies("a copied row loses a hidden value", nameof(RecordOrigins),

@@ -29,6 +29,13 @@ internal static class RolloutMutants
             "Ignored is null ? []", "Ignored is not \"\" ? []") { Spec = Simulated },
         new("rollouts: an older sender's row erases a value", nameof(ForeignCommand),
             "Assumed.Count > 0 ?", "Assumed.Count < 0 ?") { Spec = Simulated },
+        new("rollouts: a timer's default replaces a value", nameof(TableHandlers),
+            "cause is EntryCause.Client or EntryCause.Timer", "cause is EntryCause.Client")
+        {
+            Spec = nameof(OlderTimerSpecs),
+        },
+        new("rollouts: a default becomes a chosen value in a timer", nameof(ForeignCommand),
+            "started is not [] &&", "started.Count < 0 &&") { Spec = nameof(OlderTimerSpecs) },
         new("rollouts: a release gives pending timers a default", nameof(OlderMessages),
             "_gained.Count == 0", "_gained.Count >= 0") { Spec = nameof(OlderTimerSpecs) },
         new("rollouts: a query's reply hides a value", nameof(TableHandlers),
