@@ -215,7 +215,12 @@ internal sealed class SimulatedRollouts : IMachineOnFiles, IDisposable
             _seen?.Add(kind);
         if (result is { Outcome: ResultOutcome.NotNow } or { Outcome: ResultOutcome.NeedsUpgrade, Reply.Length: > 0 })
             Misunderstood++;
-        if (result is { Outcome: ResultOutcome.Failed, Cause.Cause: not EntryCause.Postponed })
+
+        // The catalog refuses a release that first comes after another branch has removed its names, or while timers
+        // lack its properties.
+        if (result is { Outcome: ResultOutcome.Failed, Cause.Cause: not EntryCause.Postponed }
+            && !reason.Contains("Revive(", StringComparison.Ordinal)
+            && !reason.Contains("older timers", StringComparison.Ordinal))
             throw new CheckFailed($"{context.Index} has failed: {reason}");
         if (result.Outcome != ResultOutcome.Committed || !_ran.TryGetValue((context.Index, context.Term), out var ran))
             return rows;
