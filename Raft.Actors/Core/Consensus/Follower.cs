@@ -303,6 +303,12 @@ internal sealed class Follower : Role
     private void OnInstallSnapshot(NodeId leader, InstallSnapshot chunk, Turn turn)
     {
         RecordLeader(leader, TimeSpan.Zero, turn);
+        if (WouldLoseHold(leader))
+        {
+            var header = chunk.Snapshot;
+            chunk = chunk with { Snapshot = header with { Configuration = header.Configuration.WithHold(true) } };
+        }
+
         Replica.Receiver.Take(leader, chunk, turn);
     }
 
@@ -318,6 +324,8 @@ internal sealed class Follower : Role
         if (skip == append.Entries.Count)
             return;
         var fresh = skip == 0 ? append.Entries : [.. append.Entries.Skip(skip)];
+        if (WouldLoseHold(leader))
+            fresh = [.. fresh.Select(entry => entry with { Configuration = entry.Configuration?.WithHold(true) })];
         var after = fresh[0].Index - 1;
         InvariantViolation.Unless(
             after >= Replica.CommitIndex,
@@ -328,6 +336,10 @@ internal sealed class Follower : Role
         turn.Record(new EntriesAppended(after, fresh));
         (_writesAfter, _answeredRound, turn.IsWritingBatch) = (after, append.Round, true);
     }
+
+    /// <summary>A leader with version 0.8.0 cannot read the hold, so its configurations always lack it.</summary>
+    private bool WouldLoseHold(NodeId leader) =>
+        Ledger.Configuration.IsOnHold && Replica.Levels.Reported(leader).Library < FeatureLevel.SafeDefaults;
 
     private bool IsHere(LogEntry entry) => entry.Index <= Log.BaseIndex || Log.TermAt(entry.Index) == entry.Term;
 

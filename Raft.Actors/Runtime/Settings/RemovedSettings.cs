@@ -8,8 +8,8 @@ namespace Raft.Actors.Configuration;
 internal static class RemovedSettings
 {
     private const string Threads = "the plug-ins have threads of their own";
-    private const string Hold = "the data now stores its hold. If this setting is on, first stop all nodes and run "
-        + "raft hold --config on each, or their effects will run";
+    private const string Hold = "the data now stores its hold. If this setting is on, first run raft hold --config "
+        + "on each stopped node, or its effects will run";
     private const string Tables = "a node finds its tables under any name";
 
     // The keys are below raft. Each can also be a section.
