@@ -46,6 +46,9 @@ internal interface IResultDuties
     /// <summary>Records what a member tells about its release.</summary>
     void Heard(Received received);
 
+    /// <summary>Whether the stored data refuses this node's release, or the node does not know that yet.</summary>
+    bool IsInDoubt { get; }
+
     /// <summary>Whether a member is known to be able to compute results.</summary>
     bool IsCompatible(NodeId member);
 

@@ -144,6 +144,7 @@ internal sealed partial class NodeDriver
         replica.Levels.Classes = Succession?.Classes;
         replica.Levels.Floor = new(Abilities.FloorLevel, Math.Min(FeatureLevel.OldestLibrary, Settings.LibraryLevel));
         replica.Levels.IsBelowFloor = Gate.Old.IsRunning;
+        replica.Levels.IsInDoubt = () => Results?.IsInDoubt == true;
         replica.Lost.State = lost;
         if (_start.Lost is not null)
             replica.Lost.AwaitBound(_start.Lost.LastMembers);

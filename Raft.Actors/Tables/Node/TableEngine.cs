@@ -96,8 +96,10 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
     public TableFit Fit => Mismatch is null ? _applied.Binding.Fit : TableFit.Incompatible;
 
     /// <summary>Why the release must not lead or declare, or null. Later entries can end that.</summary>
-    public string? Mismatch => _applied.Binding.Mismatch ?? _applied.Binding.OlderMessages.WhyRefused(_applied.Work)
-        ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
+    public string? Mismatch => Conflict ?? (HasSafeDefaults ? null : _newIndex?.WhyTooEarly);
+
+    /// <summary>The part of that which comes from the stored data.</summary>
+    public string? Conflict => _applied.Binding.Mismatch ?? _applied.Binding.OlderMessages.WhyRefused(_applied.Work);
 
     /// <summary>Whether the applied log has the level <see cref="FeatureLevel.SafeDefaults"/>.</summary>
     public bool HasSafeDefaults { get; set; }

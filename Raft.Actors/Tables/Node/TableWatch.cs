@@ -40,6 +40,8 @@ internal sealed class TableWatch(
 
     public bool MayWork => tables.Fit == TableFit.Fits;
 
+    public bool IsInDoubt => !HasCatalog || tables.Conflict is not null;
+
     public Blockers Blockers => !HasCatalog ? Blockers.None
         : tables.Fit == TableFit.Incompatible ? Blockers.Incompatible
         : tables.Fit == TableFit.Undeclared || Migrations.IsStarting ? Blockers.Undeclared

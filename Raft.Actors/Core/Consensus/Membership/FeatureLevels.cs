@@ -45,6 +45,9 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// <summary>Whether a node is running with a version below the <see cref="Floor"/>, and so is refused.</summary>
     public Func<NodeId, bool> IsBelowFloor { get; set; } = _ => false;
 
+    /// <summary>Whether this node's release is refused, or may yet be. The previous one can then return.</summary>
+    public Func<bool> IsInDoubt { get; set; } = () => false;
+
     /// <summary>
     /// The levels with which a new history begins: those of the library that its founders know. The level of a user's
     /// state machine waits for the first command that needs it, so that its release can be rolled back until then.
@@ -162,7 +165,8 @@ internal sealed class FeatureLevels(NodeId self, Ledger ledger, FeatureLevel own
     /// The levels to which a leader raises the log by itself, as far as all members know them; otherwise 0. So the way
     /// back to the previous version stays open until the last member is upgraded.
     /// </summary>
-    public FeatureLevel Due(bool isNewLeader) => IfKnown(Floor, isNewLeader).And(IfKnown(Newest, isNewLeader));
+    public FeatureLevel Due(bool isNewLeader) =>
+        IfKnown(Floor, isNewLeader).And(MustRaise(Newest) && !IsInDoubt() ? IfKnown(Newest, isNewLeader) : default);
 
     /// <summary>Whether the log needs a higher level before it gets a command.</summary>
     public bool MustRaise(FeatureLevel needed) => !OfLog.Covers(needed);

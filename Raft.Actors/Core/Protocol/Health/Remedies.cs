@@ -160,8 +160,7 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "No data is lost, and the active class goes on. Correct the conversion, and give the successor a new "
             + "version number. Or correct the state with a command, and rehearse the activation again.", null),
         ProblemCode.TablesIncompatible => (
-            "No data has changed. Correct this release as the message says, or deploy the one that ran before. If all "
-            + "members have run a newer RaftAkka since, build that release with the newer one.", null),
+            "No data has changed. Deploy the release that ran before, or correct this one as the message says.", null),
         ProblemCode.IndexFailed => (
             "Correct those rows with a command or raft correct. Then run raft tables --rebuild-index, which names "
             + "any further ones. Or deploy a release without the index, and drop it.", null),

@@ -148,6 +148,21 @@ public sealed class FeatureLevelSpecs
             (raise.Kind, raise.Configuration!.Levels));
     }
 
+    [Fact]
+    public void A_release_that_may_be_refused_leaves_the_way_back_to_the_last_library_open()
+    {
+        var (leader, isInDoubt) = (LeaderOf(New, ofTheLog: New), true);
+        leader.Replica.Levels.IsInDoubt = () => isInDoubt;
+        Tell(leader, Third, New, FeatureLevel.KnownLibrary);
+        Heartbeats(leader, from: 0);
+        Assert.Equal(0, leader.Replica.Ledger.Configuration.LibraryLevel);
+
+        isInDoubt = false;
+        Heartbeats(leader, from: 10);
+
+        Assert.Equal(FeatureLevel.KnownLibrary, leader.Replica.Ledger.Configuration.LibraryLevel);
+    }
+
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, false)]

@@ -100,6 +100,8 @@ internal abstract class WatchedTables(
 
         public bool MayWork => inner.MayWork;
 
+        public bool IsInDoubt => inner.IsInDoubt;
+
         // The registers serve whatever the release of the tables is.
         public Blockers Blockers => Blockers.None;
 
