@@ -186,13 +186,15 @@ internal sealed record ForeignCommand(
                     ? wasSet && has.Any(one => one.IsDefault)
                     : assumed.Property.Default != "null" || lost.Exists(one => one.Json.GetRawText() != "null");
 
-            // The sender cannot mean to reset what is as new. Handlers often make other changes, so a trial decides.
+            // The sender cannot mean to reset what is as new. Handlers often make other changes, so trials decide.
+            // If the handler rejects all other values, nothing shows that it is harmless.
             var isAsNew = wasSet && gained is not [] && AddedAt(stored.Property, stored.Record) >= assumed.Since;
             var hasItsValue = assumed.Property.Default is { } json
                 && gained.Exists(one => StoredJson.AreEqual(one.Json, JsonElement.Parse(json)));
             return (isAsNew && gained.Exists(one => one.IsDefault))
-                || ((isAsNew || hasItsValue) && trials.Of(next, assumed, has.Key, stored.Json).Any(row =>
-                    row is null || valuesOf(row) is not { } other || OnlyIn(has, other[has.Key]) is not []));
+                || ((isAsNew || hasItsValue) && trials.Of(next, assumed, has.Key, stored.Json).DefaultIfEmpty()
+                    .Any(row => row is null || valuesOf(row) is not { } other
+                        || OnlyIn(has, other[has.Key]) is not []));
         }
     }
 

@@ -41,15 +41,13 @@ public sealed class OlderSenderSpecs : TableBench
     }
 
     [Fact]
-    public void An_account_can_be_emptied_although_the_fee_that_the_sender_lacks_is_zero_too()
+    public void A_handler_can_compute_with_the_fee_that_the_sender_lacks()
     {
-        var items = Upgrade((Charged pay, Account old) => pay.Amount + pay.Fee <= old.Balance
-            ? old with { Balance = old.Balance - pay.Amount - pay.Fee }
-            : throw new CommandFailedException("too much"));
+        var items = Upgrade((Charged pay, Account old) => old with { Balance = old.Balance - pay.Amount - pay.Fee });
 
-        Send(new Pay(100));
+        Send(new Pay(30));
 
-        Assert.Equal(0, Read(() => items[1].Balance));
+        Assert.Equal(70, Read(() => items[1].Balance));
     }
 
     [Fact]
@@ -57,6 +55,15 @@ public sealed class OlderSenderSpecs : TableBench
     {
         Upgrade((Charged pay, Account old) =>
             pay.Fee % 100 == 0 ? old with { Balance = pay.Fee } : throw new CommandFailedException("not round"));
+
+        Assert.Contains("items.Balance", NeedsUpgrade(() => Send(new Pay(1))));
+    }
+
+    [Fact]
+    public void Nor_if_the_handler_rejects_each_other_number_that_is_tried()
+    {
+        Upgrade((Charged pay, Account old) =>
+            pay.Fee is 0 or 77 ? old with { Balance = pay.Fee } : throw new CommandFailedException("no such fee"));
 
         Assert.Contains("items.Balance", NeedsUpgrade(() => Send(new Pay(1))));
     }
