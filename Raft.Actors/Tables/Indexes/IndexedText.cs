@@ -17,11 +17,14 @@ internal static class IndexedText
 
     private static readonly FrozenDictionary<int, int[]> Foldings = AllFoldings();
 
-    /// <summary>Where the scripts without spaces begin and end: Thai, Lao, Myanmar, Khmer, kana and Han.</summary>
+    /// <summary>
+    /// Where the scripts without spaces begin and end: Thai, Lao, Myanmar, Khmer, kana and Han. Hangul is among them,
+    /// because no space stands between a word and its particle.
+    /// </summary>
     private static ReadOnlySpan<int> UnspacedBorders =>
     [
         0xE00, 0xF00, 0x1000, 0x10A0, 0x1780, 0x1800, 0x3005, 0x3008, 0x3040, 0x3100, 0x31F0, 0x3200, 0x3400, 0xA000,
-        0xF900, 0xFB00, 0x20000, 0x40000,
+        0xAC00, 0xD7A4, 0xF900, 0xFB00, 0x20000, 0x40000,
     ];
 
     /// <summary>The same for the soft hyphen, the Arabic tatweel, the joiners and the variation selectors.</summary>
