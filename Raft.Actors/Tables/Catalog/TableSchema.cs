@@ -43,6 +43,9 @@ internal sealed record TableSchema(
     /// <summary>The properties of commands and effects whose default counts as chosen.</summary>
     public ImmutableArray<string> AcceptedDefaults { get; init; } = [];
 
+    /// <summary>For each table, the names of the cascades that lead to it. They are not sent.</summary>
+    public ImmutableDictionary<string, ImmutableArray<string>> Cascades { get; init; } = [];
+
     /// <summary>The root with the defaults that a catalog gets. Those in <see cref="Root"/> are the code's.</summary>
     public Shape DeclaredRoot => FirstDefaults.AppliedTo(Root);
 

@@ -216,6 +216,7 @@ internal sealed class TableRelease(Handlers handlers)
                 Sequences = [.. _tables.Where(table => table.Sequence is not null).Select(table => table.Name)],
                 Ids = [.. OnceKeys.Values.Select(one => one.Ids)],
                 Replies = replies,
+                Cascades = _tables.ToImmutableDictionary(table => table.Name, References.CascadesBelow),
                 FirstDefaults = FirstDefaults.Of(lines.ToDictionary(), root, Format),
                 Earlier = earlier,
                 Begins = begins,

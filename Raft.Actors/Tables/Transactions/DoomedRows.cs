@@ -15,7 +15,10 @@ internal sealed class DoomedRows(
 {
     private readonly SortedSet<Row> _doomed = new(Row.Order), _safe = new(Row.Order);
 
-    /// <summary>Those of all removals that run or wait in a queue.</summary>
+    /// <summary>
+    /// Those of all removals that run or wait in a queue. The leader's release may lack a cascade that they have begun
+    /// with, or have one more.
+    /// </summary>
     public static DoomedRows In(TableTransaction tables) => new(
         tables,
         [
@@ -23,6 +26,7 @@ internal sealed class DoomedRows(
                where job.Kind == JobKind.Remove
                group job.Order!.Id by job.Subject into lane
                from name in JobRecord.Of(tables.Rows.Find(JobRecord.KeyOf(lane.Max())))!.Cascades
+                   .Union(tables.Binding.Schema.Cascades.GetValueOrDefault(lane.Key, []))
                select name,
         ],
         (table, key) => tables.RemovalOf(table.Stored.Name, table.KeyIn(key)) is not null);

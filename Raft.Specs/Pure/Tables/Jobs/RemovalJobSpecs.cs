@@ -74,6 +74,21 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    public void Nor_by_a_cascade_that_a_release_adds_meanwhile()
+    {
+        Load(_nodes, 5, key => new(key is 1 or 5 ? null : 1));
+        Start(() => Machine.Removes(_nodes, 1));
+        RaftTable<int, Loose> notes = null!;
+        Deploy<Node>((release, _) => notes = release.Has<int, Loose>("notes"));
+        Do(() => Array.ForEach([2, 5], key => notes.Set(key, new(key, null))));
+
+        RaftTable<int, Note> linked = null!;
+        Deploy<Node>((release, _) => linked = release.Has<int, Note>("notes"));
+
+        Assert.EndsWith("which is being removed", Fails(() => Do(() => linked.Set(5, new(5, Answers: 2)))));
+    }
+
+    [Fact]
     public void A_command_can_save_a_row_before_it_starts_a_removal_and_not_afterwards()
     {
         Load(_nodes, 6, key => new(key is 1 or 6 ? null : Math.Min(key - 1, 3)));
@@ -161,6 +176,12 @@ public sealed class RemovalJobSpecs : JobBench
         foreach (var keys in Enumerable.Range(1, count).Chunk(2000))
             Do(() => Array.ForEach(keys, key => _nodes.Set(key, row(key))));
     }
+
+    private sealed record Loose(int Item, int? Answers);
+
+    private sealed record Note(
+        [RaftReferences("items", OnDelete = OnDelete.Cascade)] int Item,
+        [RaftReferences("notes", OnDelete = OnDelete.Cascade)] int? Answers);
 
     private sealed record Node(
         [RaftReferences("items", OnDelete = OnDelete.Cascade)] int? Parent, [RaftReferences("items")] int? Pin = null);
