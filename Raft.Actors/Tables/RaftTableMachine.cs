@@ -79,13 +79,11 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// run between its steps.
     /// </summary>
     /// <remarks>
-    /// It visits rows in the ascending order of their keys, <b>also in a range of an index</b>: each that stays in the
-    /// range exactly once, and no row twice. It goes on after elections, restarts and releases. If a row fails, it
-    /// waits there as a problem, and tries again.
+    /// It visits rows in the order of their range: each that stays in the range exactly once, and no row twice. It goes
+    /// on after elections, restarts and releases. If a row fails, it waits there as a problem, and tries again.
     /// </remarks>
     /// <param name="range">
     /// Returns a range of a table or of one of its indexes. Each step calls it again, so it cannot read rows.
-    /// A descending one makes the start fail.
     /// </param>
     /// <param name="step">Gets the command, a key and its row, and can do all that a command's handler can.</param>
     /// <exception cref="InvalidOperationException">A type cannot be stored, or has a handler already.</exception>

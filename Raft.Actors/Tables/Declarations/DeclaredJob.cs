@@ -10,16 +10,14 @@ internal sealed record DeclaredJob(Func<object, TableScan> Range, Action<object,
     /// Each step calls the function again, so that the range and the step always come from one release. It cannot read
     /// rows, or the range would move with them.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It reads rows, or asks for an order that no job has.</exception>
+    /// <exception cref="InvalidOperationException">It reads rows.</exception>
     public TableScan RangeIn(TableRelease release, TableTransaction tables, object command)
     {
         using var scope = new TableScope(release.Handlers, tables, PendingWork.Empty, null);
         tables.IsBounding = true;
         try
         {
-            return Range(command) is { IsDescending: false } range ? range : throw new InvalidOperationException(
-                $"The range of {command.GetType().Name} cannot be Descending(), because a job always visits its rows "
-                + "in the ascending order of their keys");
+            return Range(command);
         }
         finally
         {

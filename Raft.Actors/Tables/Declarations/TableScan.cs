@@ -35,6 +35,9 @@ internal sealed record TableScan
 
     public bool IsDescending { get; init; }
 
+    /// <summary>Whether its rows come in the ascending order of their keys.</summary>
+    public bool IsInKeyOrder => !IsDescending && (_index is null || HasOneValue);
+
     /// <summary>The bytes before those to which the next bound applies.</summary>
     private byte[] Fixed { get; init; }
 
@@ -171,6 +174,27 @@ internal sealed record TableScan
             : rows is null ? null
             : new SortedSet<Row>(rows.Where(row => row.Name.Span.SequenceCompareTo(name.Span) > 0), Row.Order);
     }
+
+    /// <summary>The place of its last entry, or nothing. A place is a name without the id, which can change.</summary>
+    public ReadOnlyMemory<byte> LastPlace() =>
+        (this with { IsDescending = !IsDescending }).Entries().FirstOrDefault()?.Name[_id.Length..] ?? default;
+
+    /// <summary>The name of the row of each entry, in the range's order, with the entry's place as its value.</summary>
+    /// <param name="after">The place before the first, or nothing.</param>
+    /// <param name="last">The place of the last.</param>
+    public IEnumerable<Row> Places(ReadOnlyMemory<byte> after, ReadOnlyMemory<byte> last)
+    {
+        var rest = after.IsEmpty ? this : Beyond([.. _id, .. after.Span]);
+        rest = IsDescending ? rest.Between([.. _id, .. last.Span], High) : rest.Between(Low, [.. _id, .. last.Span, 0]);
+        return from entry in rest.Entries()
+               let row = _index is null ? entry : IndexEntries.KeyOfRow(entry, _table.BoundIn(_tables))
+               select Row.Key(TableHead.Data, row.Name).With(entry.Name[_id.Length..]);
+    }
+
+    /// <summary>Whether a stored row belongs to the range, and a search returns it at this place.</summary>
+    public bool HasAt(Row row, ReadOnlySpan<byte> place) => _index is null
+        ? Has(row)
+        : FirstEntryOf(row) is { } first && place.SequenceEqual(first.AsSpan(_id.Length));
 
     public RaftItem<TKey, TRow> ItemAt<TKey, TRow>(Row position)
     {

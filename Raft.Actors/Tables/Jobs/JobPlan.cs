@@ -11,6 +11,9 @@ internal sealed record JobPlan(TableJob Job, IEnumerable<Row> Rows, Func<Row, st
     /// <summary>Whether one of those rows has any work, or null if all have.</summary>
     public Func<Row, bool>? Includes { get; init; }
 
+    /// <summary>Returns the job's cursor after one of those rows.</summary>
+    public Func<Row, ReadOnlyMemory<byte>> CursorAt { get; init; } = row => row.Name;
+
     /// <summary>A pass through stored rows, from the job's cursor to the row that was the last when it began.</summary>
     public static JobPlan Through(
         TableTransaction tables, TableJob job, RowTable stored, byte[] prefix, Func<Row, string?> handle)

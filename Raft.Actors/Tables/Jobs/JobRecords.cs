@@ -26,7 +26,7 @@ internal sealed class JobRecords(TableTransaction tables)
         set => tables.Rows.Put(TotalsKey.With(new CompactWriter().Number(value.LastId).Number(value.Ended).Written));
     }
 
-    /// <summary>The prefix of the entries that name the rows which a job's own steps have added ahead of it.</summary>
+    /// <summary>The prefix of the entries that name the rows ahead of a job which it must not visit.</summary>
     public static byte[] MarksOf(JobOrder order) => KeyBytes.PrefixOf(FirstIdOfMarks | order.Id);
 
     /// <summary>The place of a job's shard in its set.</summary>
@@ -72,7 +72,7 @@ internal sealed class JobRecords(TableTransaction tables)
         queue.Add(job);
     }
 
-    /// <summary>Ends a running job, has its marks erased, and gives its place to the next.</summary>
+    /// <summary>Ends a running job, has any marks erased that it has left, and gives its place to the next.</summary>
     public RaftJob End(TableJob job, RaftJobState state)
     {
         var order = job.Order!;

@@ -65,7 +65,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     {
         if (tables.Rows.Find(table.BoundIn(tables).KeyOf(job.End.Span)) is not { } root)
             return new(job, [], _ => null);
-        if (job.IsUnchecked)
+        if (job.IsInFirstPass)
         {
             var looks = new RemovalCheck(release, tables, new(table, root)).From(job.Cursor);
             return new(job, looks, _ => null) { Includes = _ => false };

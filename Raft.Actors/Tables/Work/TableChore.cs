@@ -103,10 +103,10 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         var begun = job with { RetryMs = 0, Problems = [], Order = job.Order! with { Halt = JobHalt.None } };
         using var step = new JobStep(release, tables, Inputs, mayGrow ? null : NoRoom);
         var (next, hasEnded) = Step(begun, step.PlanOf);
-        if (hasEnded && !next.IsUnchecked)
+        if (hasEnded && !next.IsInFirstPass)
             new JobRecords(tables).End(next, RaftJobState.Done);
         else
-            new JobRecords(tables).Keep(hasEnded ? next with { IsUnchecked = false, Cursor = default } : next);
+            new JobRecords(tables).Keep(hasEnded ? next with { IsInFirstPass = false, Cursor = default } : next);
     }
 
     private void Advance(TableJob job)
@@ -153,9 +153,10 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
                 if (hasWork && plan.Handle(row) is { } violation && job.Problems.Length < MaxProblems)
                     job = job with { Problems = job.Problems.Add(violation) };
                 tables.ThrowIfFailed();
-                tables.CheckSize(jobBytes + row.Name.Length + (2 * TableResult.RowOverhead));
+                cursor = plan.CursorAt(row);
+                tables.CheckSize(jobBytes + cursor.Length + (2 * TableResult.RowOverhead));
                 (passed, done, read) = (passed + 1, done + (hasWork ? 1 : 0), read + row.Value.Length);
-                (cursor, present) = (row.Name, null);
+                present = null;
                 if (int.IsPow2(passed) || passed % RowsOfASavepoint == 0)
                     saved = (Progress(), tables.Rows.Changes.Copy());
             }

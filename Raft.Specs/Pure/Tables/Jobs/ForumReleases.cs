@@ -23,16 +23,16 @@ internal enum SweepAction
     Remove,
 }
 
-/// <summary>A job for the posts in one of five ranges. Its token tells it from other jobs.</summary>
+/// <summary>A job for the posts in one of seven ranges. Its token tells it from other jobs.</summary>
 [RaftType("sweep")]
 internal sealed record Sweep(int Token, int Range, SweepAction Action) : IRaftJob
 {
-    public const int Ranges = 5;
+    public const int Ranges = 7;
 
     public bool Includes(int key, ForumReleases.Post post) => Range switch
     {
         0 => post.Tags.Contains("a"),
-        1 => post.Tags.Any(tag => tag != "a"),
+        1 or 5 => post.Tags.Any(tag => tag != "a"),
         2 => post.Rank == 2,
         3 => post.Rank < 7,
         _ => key >= 3,
@@ -109,7 +109,9 @@ internal sealed class ForumReleases : RaftTableMachine
             1 => ScanOf(posts.Seek(post => post.Tags).After("a")),
             2 => ScanOf(posts.Seek(post => post.Rank).At(2)),
             3 => ScanOf(posts.Seek(post => post.Rank).Before(7)),
-            _ => ScanOf(posts.Seek().From(3)),
+            4 => ScanOf(posts.Seek().From(3)),
+            5 => ScanOf(posts.Seek(post => post.Tags).After("a").Descending()),
+            _ => ScanOf(posts.Seek().From(3).Descending()),
         };
         return new(scan, (from, position) => from.ItemAt<int, Post>(position));
 

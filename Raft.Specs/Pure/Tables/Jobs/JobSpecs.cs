@@ -32,11 +32,11 @@ public sealed class JobSpecs : JobBench
 
         var job = Send(new Raise(Below: 100));
         Step();
-        Do(() => _items.Set(1, new(50)));
-        Do(() => _items.Set(6, new(-50)));
+        Do(() => _items.Set(1, new(-50)));
+        Do(() => _items.Set(6, new(50)));
 
         Assert.Equal((RaftJobState.Done, 6), Finish(job));
-        Assert.Equal("50 9 8 7 6 -49", Ranks());
+        Assert.Equal("-49 9 8 7 6 50", Ranks());
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class JobSpecs : JobBench
     public void A_failing_row_stops_the_job_as_a_problem_until_it_is_corrected()
     {
         DeployRaise((_, key, item) => _items.Set(key, new(100 / item.Rank)));
-        Load(_items, 6, key => new(key == 5 ? 0 : 10));
+        Load(_items, 6, key => new(key == 5 ? 0 : key == 6 ? 10 : -10));
 
         var job = Send(new Raise(Below: 100));
 
@@ -77,7 +77,7 @@ public sealed class JobSpecs : JobBench
         Assert.Equal("at 5, Attempted to divide by zero.", Assert.Single(Engine.Symptoms).Detail);
         Do(() => _items.Set(5, new(50)));
         Assert.Equal((RaftJobState.Done, 6), Finish(job));
-        Assert.Equal("10 10 10 10 2 10", Ranks());
+        Assert.Equal("-10 -10 -10 -10 2 10", Ranks());
         Assert.Empty(Engine.Symptoms);
     }
 
@@ -122,15 +122,6 @@ public sealed class JobSpecs : JobBench
 
             Assert.Contains("cannot read rows", Record.Exception(() => Send(new Raise(Below: 1))).ToString());
         }
-    }
-
-    [Fact]
-    public void A_descending_range_starts_no_job()
-    {
-        Deploy<Item>((release, items) => release.Visits((Raise _) => items.Seek().Descending(), (_, _, _) => { }));
-
-        Assert.Contains("cannot be Descending()", Record.Exception(() => Send(new Raise(Below: 1)))?.ToString());
-        Assert.False(Engine.HasChore(ClockMs));
     }
 
     [Fact]

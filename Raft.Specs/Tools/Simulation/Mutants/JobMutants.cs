@@ -12,9 +12,12 @@ internal static class JobMutants
     public static readonly IReadOnlyList<Mutant> All =
     [
         new("jobs: a row that a step has moved is visited again", nameof(VisitedRows),
-            "one.IsAdded && IsAhead(", "one.IsAdded && !IsAhead(") { Spec = Simulated },
-        new("jobs: the rows of an index keep its order", nameof(TableScan),
-            "return HasOneValue ? rows", "return HasOneValue || name.IsEmpty ? rows") { Spec = Simulated },
+            "Where(one => one.IsAdded)", "Where(one => !one.IsAdded)") { Spec = Simulated },
+        new("jobs: the first pass marks no row", nameof(VisitedRows), ".Append(name)", "") { Spec = Simulated },
+        new("jobs: a row that moves past the first pass is missed", nameof(VisitedRows),
+            "row && range.Has(row)", "row && !_hasMarks && range.Has(row)") { Spec = Simulated },
+        new("jobs: a job ignores the order of its range", nameof(JobStarts),
+            "IsInFirstPass = true", "IsInFirstPass = false") { Spec = nameof(JobOrderSpecs) },
         new("jobs: the copy of a migration misses a step", nameof(JobStep),
             "_copy?.Follow(otherBytes: 0);", "_ = _copy;") { Spec = Simulated },
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
@@ -22,7 +25,7 @@ internal static class JobMutants
         new("jobs: a row leaves its removal", nameof(ReferenceChecks),
             "_escape is not null", "_escape is not null && _links.Count < 0") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a large removal skips its check", nameof(JobStarts),
-            "IsUnchecked = isUnchecked", "IsUnchecked = isUnchecked && row is null") { Spec = nameof(RemovalJobSpecs) },
+            "= isUnchecked }", "= isUnchecked && row is null }") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a removal in the queue lets in children", nameof(TableTransaction),
             "return other is null ? null", "return other is not { RowsDone: < 0 } ? null")
         {
