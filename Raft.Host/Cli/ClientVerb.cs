@@ -159,6 +159,28 @@ internal abstract class ClientVerb : Verb
         return Set is null ? Fail(line, why) : IsForSets ? null : throw NeedsOneGroup(Set);
     }
 
+    /// <summary>Runs code for the group, or for each shard of <see cref="Set"/>. Returns the worst exit code.</summary>
+    protected async Task<int> ForEachGroup(
+        ParseResult line, Func<EmbeddedGroup?, Task<int>> run, CancellationToken cancel)
+    {
+        if (Set is null)
+            return await run(_embedded);
+        using var hosts = Cluster(line);
+        var code = ExitCode.Done;
+        foreach (var shard in Set.Shards)
+        {
+            var (group, unknown) = await EmbeddedGroup.Find(hosts, Set.Roots, shard.Group, cancel);
+            code = Math.Max(code, unknown is null ? await run(group) : Fail(line, unknown));
+        }
+
+        return code;
+    }
+
+    /// <summary>In a set, adds the name of the shard to a failure.</summary>
+    protected HttpAnswer From(EmbeddedGroup? shard, HttpAnswer answer) => answer.Ok || Set is null
+        ? answer
+        : answer with { Problem = answer.Problem with { Detail = $"{shard!.Name}: {answer.Problem.Detail}" } };
+
     protected static UsageException NeedsOneGroup(EmbeddedSet set) => new(
         $"{set.Name} is a set of {set.Count} shards, and this command is for one group, such as --group {set.Name}-1");
 

@@ -19,4 +19,7 @@ internal sealed record NodeView(
 
     /// <summary>Whether it has not answered in time.</summary>
     internal bool IsSilent { get; init; }
+
+    /// <summary>Whether another process has reported that, so that the address is not the silent node's.</summary>
+    internal bool IsRelayed { get; init; }
 }

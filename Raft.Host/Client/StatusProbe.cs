@@ -31,7 +31,7 @@ internal static class StatusProbe
                 return new NodeView(node, null, "a rate limit refuses the request (429)", false);
             // The process has asked that member over Akka.Remote, and cannot tell why it is silent.
             if (isRelayed && answer is { Problem: { Status: 503, Outcome: null }, IsForeign: false })
-                return Silent(node);
+                return Silent(node) with { IsRelayed = true };
             // Every node has this route, so a 404 means a wrong path, and not a missing key.
             return answer.IsForeign || answer.Status == HttpStatusCode.NotFound
                 ? new NodeView(node, null, "not a Raft node", false)

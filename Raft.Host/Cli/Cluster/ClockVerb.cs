@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.AspNetCore;
+using Raft.Host.Client;
 
 namespace Raft.Host.Cli;
 
@@ -21,24 +22,31 @@ internal sealed class ClockVerb : ClientVerb
 
     protected override bool IsForAnyGroup => true;
 
-    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
+    protected override bool IsForSets => true;
+
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
+        ForEachGroup(line, group => RunOn(line, group, cancel), cancel);
+
+    private async Task<int> RunOn(ParseResult line, EmbeddedGroup? group, CancellationToken cancel)
     {
-        using var cluster = MachineGroup(line);
+        using var cluster = MachineGroup(line, group);
+        var shard = Set is null ? "" : $"{group!.Name}: ";
         if (line.GetValue(_reset))
         {
-            var done = await cluster.Write(HttpMethod.Post, "/v1/clock/reset", null, null, cancel);
+            var done = From(group, await cluster.Write(HttpMethod.Post, "/v1/clock/reset", null, null, cancel));
             return Report(line, done, output => output.WriteLine(
                 done.Read(MachineJson.Bodies.ClockResetBody).BackMs is > 0 and var backMs
-                    ? $"the stored time has gone back by {backMs / 1000} s"
-                    : "the stored time was not ahead"));
+                    ? $"{shard}the stored time has gone back by {backMs / 1000} s"
+                    : $"{shard}the stored time was not ahead"));
         }
 
-        var answer = await cluster.Get("/v1/clock", cancel);
+        var answer = From(group, await cluster.Get("/v1/clock", cancel));
         return Report(line, answer, output =>
         {
             var (node, own, stored) = answer.Read(MachineJson.Bodies.ClockBody);
-            output.WriteLine(stored is null ? "no command has read the time" : $"the stored time is {stored:u}");
-            output.WriteLine($"the clock of {node} shows {own:u}");
+            output.WriteLine(
+                stored is null ? $"{shard}no command has read the time" : $"{shard}the stored time is {stored:u}");
+            output.WriteLine($"{shard}the clock of {node} shows {own:u}");
         });
     }
 }

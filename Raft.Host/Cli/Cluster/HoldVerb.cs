@@ -34,30 +34,15 @@ internal sealed class HoldVerb : ClientVerb
     protected override Task<int?> Prepare(ParseResult line, CancellationToken cancel) =>
         _offline.AreGiven(line) ? Task.FromResult<int?>(null) : base.Prepare(line, cancel);
 
-    protected override async Task<int> Run(ParseResult line, CancellationToken cancel)
-    {
-        if (_offline.AreGiven(line))
-            return await HoldStopped(line);
-        using var cluster = Cluster(line);
-        if (Set is null)
-            return await Change(line, cluster, EmbeddedName ?? "the store", cancel);
-        var code = ExitCode.Done;
-        foreach (var shard in Set.Shards.Select(one => one.Group))
-        {
-            var (group, unknown) = await EmbeddedGroup.Find(cluster, Set.Roots, shard, cancel);
-            using var members = unknown is null ? Cluster(line, group) : null;
-            code = Math.Max(code, unknown is null ? await Change(line, members!, shard, cancel) : Fail(line, unknown));
-        }
+    protected override Task<int> Run(ParseResult line, CancellationToken cancel) =>
+        _offline.AreGiven(line) ? HoldStopped(line) : ForEachGroup(line, group => Change(line, group, cancel), cancel);
 
-        return code;
-    }
-
-    private async Task<int> Change(ParseResult line, ClusterClient cluster, string name, CancellationToken cancel)
+    private async Task<int> Change(ParseResult line, EmbeddedGroup? group, CancellationToken cancel)
     {
+        using var cluster = Cluster(line, group);
         var method = line.GetValue(_release) ? HttpMethod.Delete : HttpMethod.Put;
-        var answer = await cluster.Write(method, "/v1/hold", null, null, cancel);
-        if (!answer.Ok && Set is not null)
-            answer = answer with { Problem = answer.Problem with { Detail = $"{name}: {answer.Problem.Detail}" } };
+        var answer = From(group, await cluster.Write(method, "/v1/hold", null, null, cancel));
+        var name = group?.Name ?? "the store";
         return Report(line, answer, output => output.WriteLine(
             $"{name} is {(answer.Read(AdminJson.Bodies.HoldBody).OnHold ? "on hold" : "released")}"));
     }
@@ -85,7 +70,7 @@ internal sealed class HoldVerb : ClientVerb
             throw new UsageException($"{plan.Folder}: {refused.Message}");
         }
 
-        WriteError(line, "if the group has other nodes, do the same on each before you start one");
+        WriteError(line, "if the group has other nodes, do the same on each, because any of them may lead");
         return ExitCode.Done;
     }
 }

@@ -175,7 +175,10 @@ internal sealed class StatusVerb : ClientVerb
             status.Node, node.Address.Authority, status.Role, $"{status.Term}", status.Leader ?? "none",
             $"{status.CommitIndex}", $"{status.AppliedIndex}", $"{status.LastIndex}", status.Version ?? "-",
         ]
-        : [node.Name ?? "-", node.Address.Authority, node.Error ?? "", "-", "-", "-", "-", "-", "-"];
+        : [
+            node.Name ?? "-", node.IsRelayed ? "-" : node.Address.Authority, node.Error ?? "",
+            "-", "-", "-", "-", "-", "-",
+        ];
 
     internal static string Colour(string? role) => role switch
     {

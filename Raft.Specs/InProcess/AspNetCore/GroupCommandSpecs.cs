@@ -47,6 +47,7 @@ public sealed class GroupCommandSpecs
         var removed = await CliRun.Run([.. command.SkipWhile(word => word != "remove")]);
 
         Assert.Equal(0, status.Code);
+        Assert.Equal("-", Column(status, 1).Last());        // the address would be that of another member
         Assert.Contains("critical [no-spare-voter]", status.Error, StringComparison.Ordinal);
         Assert.Equal("n2 removed\n", removed.Output);
         await Wait.For("no problem is left", () => Run(shop, "status"), result => !result.Error.Contains('['));
@@ -56,6 +57,18 @@ public sealed class GroupCommandSpecs
             "n2 is reported", () => shop.Raft(2, "status"), result => result.Error.Contains("[member-removed] n2"));
         Assert.Contains(" add n2 127.0.0.1:", returned.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("[no-leader] n2", returned.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_stored_time_is_reset_in_each_shard_of_a_set()
+    {
+        await using var bank = await new BankHosts().Start(0, 1, 2);
+        await bank.Deposit(5);
+
+        var reset = await bank.Online(0, "clock", "--reset", "--group", "bank");
+
+        Assert.Equal(
+            string.Concat("123".Select(shard => $"bank-{shard}: the stored time was not ahead\n")), reset.Output);
     }
 
     [Fact]
