@@ -18,8 +18,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
         var name = TypeNames.KeyOf(command.GetType());
         var declared = release.Jobs.GetValueOrDefault(name) ?? throw new InvalidOperationException(
             $"{command.GetType().Name} has an ordinary handler. Register it with Job, and not with Command");
-        var table = declared.RangeIn(release, Tables, command).Table;
-        return Start(JobOf(JobKind.Visit, table) with { IsInFirstPass = true }, name, stored).Shown;
+        return Start(JobOf(JobKind.Visit, declared.RangeIn(release, Tables, command).Table), name, stored).Shown;
     }
 
     /// <summary>A row has at most one removal, and that of a missing row is done at once.</summary>
@@ -32,7 +31,7 @@ internal sealed class JobStarts(TableRelease release, ShardPlace? shard)
             return new JobRecords(Tables).StateOf(running)!;
         var isUnchecked = row is not null && !new RemovalWalk(release, Tables, new(table, row)).CheckStart();
         var job = Start(
-            JobOf(JobKind.Remove, table) with { End = bytes, IsInFirstPass = isUnchecked }, JobOrder.Removal,
+            JobOf(JobKind.Remove, table) with { End = bytes, IsUnchecked = isUnchecked }, JobOrder.Removal,
             JobRecord.Write(release.References.CascadesBelow(table)));
         Tables.References.NoteStart();
         return row is null ? new JobRecords(Tables).End(job.Order!.Id, RaftJobState.Done) : job.Shown;

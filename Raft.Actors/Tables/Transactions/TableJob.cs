@@ -40,7 +40,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     public const long Never = long.MaxValue;
 
     // A fill has the number of its pass in the same byte, and a copy its phase.
-    private const byte DuplicatesMark = byte.MaxValue, FirstPassMark = 1;
+    private const byte DuplicatesMark = byte.MaxValue, UncheckedMark = 1;
 
     /// <summary>The name of the last row that is done.</summary>
     public ReadOnlyMemory<byte> Cursor { get; init; }
@@ -87,11 +87,8 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     /// <summary>For a job of the application: who has started it. Otherwise null.</summary>
     public JobOrder? Order { get; init; }
 
-    /// <summary>
-    /// Whether another pass follows this one. The first pass of a removal checks that it can end, and that of another
-    /// job follows the order of its range.
-    /// </summary>
-    public bool IsInFirstPass { get; init; }
+    /// <summary>Whether it is a removal that must pass its check before it removes anything.</summary>
+    public bool IsUnchecked { get; init; }
 
     /// <summary>Such a job as its callers see it.</summary>
     public RaftJob Shown => new(
@@ -155,7 +152,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
             {
                 JobKind.Copy => job with { Phase = (MigrationPhase)mark, Place = CopyPlace.Read(ref from) },
                 JobKind.Visit or JobKind.Remove =>
-                    job with { Order = JobOrder.Read(ref from), IsInFirstPass = mark == FirstPassMark },
+                    job with { Order = JobOrder.Read(ref from), IsUnchecked = mark == UncheckedMark },
                 _ => job with { KeepsDuplicates = mark == DuplicatesMark },
             };
         });
@@ -166,9 +163,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
         {
             to.Byte((byte)job.Kind).Number(job.Id).Text(job.Subject).Number(job.Version).Blob(job.Cursor.Span)
                 .Blob(job.End.Span).Number(job.RowsDone).Texts(job.Problems).Number(job.RetryMs)
-                .Byte(job.KeepsDuplicates ? DuplicatesMark
-                    : job.IsInFirstPass ? FirstPassMark
-                    : (byte)(job.Phase ?? 0));
+                .Byte(job.KeepsDuplicates ? DuplicatesMark : job.IsUnchecked ? UncheckedMark : (byte)(job.Phase ?? 0));
             if (job.Kind == JobKind.Copy)
                 CopyPlace.Write(to, job.Place);
             job.Order?.WriteTo(to);

@@ -46,7 +46,7 @@ public sealed class IndexedTextSpecs
     [InlineData("हिन्दी भाषा", "हिन्दी भाषा")]
     [InlineData("raft東京都 ❤️", "raft 東 京 東京 都 京都")]
     [InlineData("Donau\u00ADdampfer İstanbul 1\uFE0F\u20E3st 葛\U000E0100飾", "donaudampfer istanbul 1 st 葛 飾 葛飾")]
-    [InlineData("서울에 가", "서 울 서울 에 울에 가")]
+    [InlineData("서울에 가ㅋ", "서 울 서울 에 울에 가 ㅋ 가ㅋ")]
     [InlineData("?!", "")]
     public void Words_are_runs_of_letters_marks_and_numbers(string text, string words) =>
         Assert.Equal(words, string.Join(' ', IndexedText.WordsOf(text)));
@@ -69,6 +69,6 @@ public sealed class IndexedTextSpecs
             all.Append(IndexedText.Fold(text)).AppendJoin('|', IndexedText.WordsOf(text));
         }
 
-        Assert.Equal("D1942B437365BA67", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
+        Assert.Equal("38D58EC1FE7506D1", Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{all}")))[..16]);
     }
 }
