@@ -38,6 +38,9 @@ internal sealed record TableScan
     /// <summary>Whether its rows come in the ascending order of their keys.</summary>
     public bool IsInKeyOrder => !IsDescending && (_index is null || HasOneValue);
 
+    /// <summary>A positive checksum of its order and its bounds.</summary>
+    public long Print => 1L + ChecksumOf([.. Low.AsSpan(_id.Length), 0, .. High.AsSpan(_id.Length)]);
+
     /// <summary>The bytes before those to which the next bound applies.</summary>
     private byte[] Fixed { get; init; }
 
@@ -152,9 +155,6 @@ internal sealed record TableScan
         }
     }
 
-    /// <summary>Whether a stored row of the table belongs to the range.</summary>
-    public bool Has(Row row) => _index is null ? Covers(row.Name.Span) : FirstEntryOf(row) is not null;
-
     /// <summary>
     /// The names of all its rows after one, in the order of their keys, and perhaps some that lack a word. Returns null
     /// if that would need the sorting of too many entries.
@@ -179,22 +179,25 @@ internal sealed record TableScan
     public ReadOnlyMemory<byte> LastPlace() =>
         (this with { IsDescending = !IsDescending }).Entries().FirstOrDefault()?.Name[_id.Length..] ?? default;
 
-    /// <summary>The name of the row of each entry, in the range's order, with the entry's place as its value.</summary>
+    /// <summary>The places of its entries as they are now, each with the name of its row.</summary>
     /// <param name="after">The place before the first, or nothing.</param>
     /// <param name="last">The place of the last.</param>
-    public IEnumerable<Row> Places(ReadOnlyMemory<byte> after, ReadOnlyMemory<byte> last)
+    public IEnumerable<(Row Name, ReadOnlyMemory<byte> Place)> Places(
+        ReadOnlyMemory<byte> after, ReadOnlyMemory<byte> last)
     {
         var rest = after.IsEmpty ? this : Beyond([.. _id, .. after.Span]);
         rest = IsDescending ? rest.Between([.. _id, .. last.Span], High) : rest.Between(Low, [.. _id, .. last.Span, 0]);
-        return from entry in rest.Entries()
+        return from entry in rest.Entries(_tables.Rows.Changes.Copy())
                let row = _index is null ? entry : IndexEntries.KeyOfRow(entry, _table.BoundIn(_tables))
-               select Row.Key(TableHead.Data, row.Name).With(entry.Name[_id.Length..]);
+               select (row, entry.Name[_id.Length..]);
     }
 
-    /// <summary>Whether a stored row belongs to the range, and a search returns it at this place.</summary>
-    public bool HasAt(Row row, ReadOnlySpan<byte> place) => _index is null
-        ? Has(row)
-        : FirstEntryOf(row) is { } first && place.SequenceEqual(first.AsSpan(_id.Length));
+    /// <summary>The place at which a search returns a stored row, or nothing if it is outside the range.</summary>
+    public ReadOnlyMemory<byte> PlaceOf(Row row)
+    {
+        ReadOnlyMemory<byte> name = _index is not null ? FirstEntryOf(row) : Covers(row.Name.Span) ? row.Name : default;
+        return name.IsEmpty ? name : name[_id.Length..];
+    }
 
     public RaftItem<TKey, TRow> ItemAt<TKey, TRow>(Row position)
     {
@@ -373,8 +376,8 @@ internal sealed record TableScan
         return false;
     }
 
-    private IEnumerable<Row> Entries() =>
-        InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf));
+    private IEnumerable<Row> Entries(RowChanges? asOf = null) =>
+        InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, asOf ?? _asOf));
 
     /// <summary>Null if there are more.</summary>
     private IEnumerable<Row>? EntriesUpTo(int most) => Pass(most + 1).Count > most ? null : Entries();

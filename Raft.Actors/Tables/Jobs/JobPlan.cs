@@ -18,10 +18,15 @@ internal sealed record JobPlan(TableJob Job, IEnumerable<Row> Rows, Func<Row, st
     public static JobPlan Through(
         TableTransaction tables, TableJob job, RowTable stored, byte[] prefix, Func<Row, string?> handle)
     {
-        if (job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
-                .FirstOrDefault() is { } last)
-            job = job with { End = last.Name };
+        job = WithEnd(tables, job, stored, prefix);
         return new(
             job, tables.Rows.WithPrefix(stored, prefix, job.Cursor).TakeWhile(row => !job.EndsBefore(row)), handle);
     }
+
+    /// <summary>Gives a job that has no end yet the last of some stored rows.</summary>
+    public static TableJob WithEnd(TableTransaction tables, TableJob job, RowTable stored, byte[] prefix) =>
+        job.End.IsEmpty && tables.Rows.Between(stored, prefix, KeyBytes.After(prefix), true, tables.Rows.Changes)
+            .FirstOrDefault() is { } last
+            ? job with { End = last.Name }
+            : job;
 }

@@ -48,7 +48,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
         var range = declared.RangeIn(release, tables, command.Value);
         if (range.Table != table)
             throw TableFailure.NeedsUpgrade($"it has begun on {table.Name}, and this release has {range.Table.Name}");
-        return new VisitedRows(tables, range, job).Plan(row =>
+        return new VisitedRows(tables, range, job, row =>
         {
             command.Run((within, value) =>
             {
@@ -56,7 +56,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
                 declared.Step(value, table.KeyIn(within, row), table.Give(within, row));
             });
             Settle();
-        });
+        }).Plan();
     }
 
     public void Dispose() => _scope.Dispose();
@@ -65,7 +65,7 @@ internal sealed class JobStep(TableRelease release, TableTransaction tables, Job
     {
         if (tables.Rows.Find(table.BoundIn(tables).KeyOf(job.End.Span)) is not { } root)
             return new(job, [], _ => null);
-        if (job.IsInFirstPass)
+        if (job.IsUnchecked)
         {
             var looks = new RemovalCheck(release, tables, new(table, root)).From(job.Cursor);
             return new(job, looks, _ => null) { Includes = _ => false };

@@ -6,96 +6,131 @@ namespace Raft.Actors.Machines;
 /// The rows that a job visits in one step. Rows can move within an index while it runs, but never within their table.
 /// So its last pass goes in the order of their keys, and the last key says what is done: a row that stays in the range
 /// is visited exactly once, and no row twice. If the range has another order, a first pass follows that, and marks each
-/// row. That leaves only the rows that have moved past it meanwhile.
+/// row. That leaves only the rows that have moved past it. The first pass can begin again at any time, and does so when
+/// a release or a migration has changed the range.
 /// </summary>
 /// <param name="tables">The transaction.</param>
 /// <param name="range">The job's range as the step begins.</param>
 /// <param name="job">The job.</param>
-internal sealed class VisitedRows(TableTransaction tables, TableScan range, TableJob job)
+/// <param name="visit">Runs the user's step for a row.</param>
+internal sealed class VisitedRows(TableTransaction tables, TableScan range, TableJob job, Action<Row> visit)
 {
     /// <summary>Each step sorts the keys of a range up to this size. For a larger one, it filters the table.</summary>
     private const int MaxSorted = 10_000;
 
     private readonly BoundTable _table = range.Table.BoundIn(tables);
     private readonly byte[] _marks = JobRecords.MarksOf(job.Order!);
-    private bool _hasMarks;
+    private VisitCursor _at = VisitCursor.Read(job.Cursor);
+    private bool _hasMarks, _hasMovedRows;
 
-    /// <param name="visit">Runs the user's step for a row.</param>
-    public JobPlan Plan(Action<Row> visit)
+    private bool IsInFirstPass => !_at.Last.IsEmpty;
+
+    /// <summary>The job with the last key of its table, as the first step has found that.</summary>
+    private TableJob Begun => field ??= JobPlan.WithEnd(
+        tables, job with { End = InTable(job.End) }, TableHead.Data, _table.Stored.Prefix);
+
+    public JobPlan Plan()
     {
         _hasMarks = tables.Rows.WithPrefix(TableHead.Entries, _marks).Any();
-        var begun = job with
+        if (_at.Range != range.Print)
+            _at = new(_at.Key, range.Print, default, range.IsInKeyOrder ? default : range.LastPlace());
+        return new(Begun, FirstPass().Concat(LastPass()).Concat(DeleteMarks()), Visit)
         {
-            Cursor = job.IsInFirstPass ? default : InTable(job.Cursor),
-            End = InTable(job.End),
-            IsInFirstPass = job.IsInFirstPass && !range.IsInKeyOrder,
-        };
-        var all = JobPlan.Through(tables, begun, TableHead.Data, _table.Stored.Prefix, _ => null);
-        return begun.IsInFirstPass ? FirstPass(all.Job with { Cursor = job.Cursor }, visit) : LastPass(all, visit);
-    }
-
-    /// <summary>Its cursor also has the last place at its beginning, since new rows could outrun it.</summary>
-    private JobPlan FirstPass(TableJob begun, Action<Row> visit)
-    {
-        var from = new CompactReader(begun.Cursor);
-        var (after, last) = begun.Cursor.IsEmpty ? (default, range.LastPlace()) : (from.Blob(), from.Blob());
-        return new(begun, last.IsEmpty ? [] : range.Places(after, last), name => Visit(name, begun, visit))
-        {
-            Includes = name => DueRow(name, begun) is { } row && range.HasAt(row, name.Value.Span),
-            CursorAt = name => new CompactWriter().Blob(name.Value.Span).Blob(last.Span).Written,
+            Includes = IsDue,
+            CursorAt = _ => _at.Write(),
         };
     }
 
-    private JobPlan LastPass(JobPlan all, Action<Row> visit)
+    private IEnumerable<Row> FirstPass()
     {
-        var names = range.RowsAfter(all.Job.Cursor, MaxSorted)?.TakeWhile(row => !all.Job.EndsBefore(row)) ?? all.Rows;
-        return new(all.Job, names.Concat(DeleteMarks(all.Job)), name => Visit(name, all.Job, visit))
+        for (_hasMovedRows = IsInFirstPass; _hasMovedRows;)
         {
-            Includes = name => DueRow(name, all.Job) is { } row && range.Has(row),
-        };
+            _hasMovedRows = false;
+            foreach (var (name, place) in range.Places(_at.Place, _at.Last))
+            {
+                _at = _at with { Place = place };
+                yield return name;
+                if (_hasMovedRows)
+                    break;
+            }
+        }
+
+        _at = _at with { Place = default, Last = default };
+    }
+
+    private IEnumerable<Row> LastPass()
+    {
+        var done = _at.Key.IsEmpty ? default : _table.KeyOf(_at.Key.Span).Name;
+        var names = range.RowsAfter(done, MaxSorted)
+            ?? tables.Rows.WithPrefix(TableHead.Data, _table.Stored.Prefix, done);
+        foreach (var name in names.TakeWhile(name => !Begun.EndsBefore(name)))
+        {
+            _at = _at with { Key = _table.KeyIn(name) };
+            yield return name;
+        }
     }
 
     /// <summary>
     /// Gives a name behind the job's end before each deletion, so a step can end there. The library's own work would
     /// let the marks of many jobs pile up during a build.
     /// </summary>
-    private IEnumerable<Row> DeleteMarks(TableJob begun)
+    private IEnumerable<Row> DeleteMarks()
     {
-        var behind = Row.Key(TableHead.Data, (byte[])[.. begun.End.Span, 0]);
+        var behind = Row.Key(TableHead.Data, (byte[])[.. Begun.End.Span, 0]);
         foreach (var mark in _hasMarks ? tables.Rows.WithPrefix(TableHead.Entries, _marks) : [])
         {
+            _at = _at with { Key = _table.KeyIn(behind) };
             yield return behind;
             tables.Rows.Delete(mark);
         }
     }
 
-    /// <summary>The row as it is now, because an earlier row of this step may have changed it; or null.</summary>
-    private Row? DueRow(Row name, TableJob begun) =>
-        begun.EndsBefore(name) || (_hasMarks && tables.Rows.Find(MarkOf(name)) is not null)
-            ? null
-            : tables.Rows.Find(name);
+    /// <summary>It reads the row anew, because an earlier row of this step may have changed it.</summary>
+    private bool IsDue(Row name) =>
+        (IsInFirstPass ? IsAhead(name) : !Begun.EndsBefore(name))
+        && !(_hasMarks && tables.Rows.Find(MarkOf(name)) is not null)
+        && PlaceOf(name) is { IsEmpty: false } place && (!IsInFirstPass || place.Span.SequenceEqual(_at.Place.Span));
 
-    private string? Visit(Row name, TableJob begun, Action<Row> visit)
+    private string? Visit(Row name)
     {
-        var changes = tables.KeyChanges = [];
+        var changes = tables.ChangedKeys = [];
         visit(tables.Charge(tables.Rows.Find(name))!);
-        tables.KeyChanges = null;
+        tables.ChangedKeys = null;
 
-        // A row that the step has moved to a later key would be visited again, perhaps for ever.
-        var added = changes.DistinctBy(one => Convert.ToBase64String(one.Key.Name.Span)).Where(one => one.IsAdded);
-        foreach (var key in added.Select(one => one.Key).Append(name).Where(key => IsAhead(key, name, begun)))
+        // A row that the step has given a later key would be visited again, perhaps for ever.
+        var keys = changes.Prepend((Key: name, IsAdded: true)).Where(one => IsAhead(one.Key))
+            .DistinctBy(one => Convert.ToBase64String(one.Key.Name.Span));
+        foreach (var (key, isDone) in keys)
         {
-            tables.Rows.Put(MarkOf(key).With(new CompactWriter(2).Number(0).Written));
-            _hasMarks = true;
+            if (isDone)
+                Mark(key);
+            else if (IsInFirstPass)
+                Follow(key);
         }
 
         return null;
     }
 
+    private void Mark(Row name)
+    {
+        tables.Rows.Put(MarkOf(name).With(new CompactWriter(2).Number(0).Written));
+        _hasMarks = true;
+    }
+
+    /// <summary>The step has changed another row, which the first pass must find in its new place.</summary>
+    private void Follow(Row name)
+    {
+        _hasMovedRows = true;
+        if (PlaceOf(name) is { IsEmpty: false } place
+            && place.Span.SequenceCompareTo(_at.Last.Span) > 0 != range.IsDescending)
+            _at = _at with { Last = place };
+    }
+
+    private ReadOnlyMemory<byte> PlaceOf(Row name) => tables.Rows.Find(name) is { } row ? range.PlaceOf(row) : default;
+
     /// <summary>Whether the last pass will still come to a key.</summary>
-    private bool IsAhead(Row key, Row present, TableJob begun) =>
-        key.Name.Span.StartsWith(_table.Stored.Prefix) && !begun.EndsBefore(key)
-        && (begun.IsInFirstPass || Row.Order.Compare(key, present) > 0);
+    private bool IsAhead(Row name) => name.Name.Span.StartsWith(_table.Stored.Prefix) && !Begun.EndsBefore(name)
+        && _table.KeyIn(name).Span.SequenceCompareTo(_at.Key.Span) > 0;
 
     private Row MarkOf(Row row) => Row.Key(TableHead.Entries, (byte[])[.. _marks, .. _table.KeyIn(row).Span]);
 

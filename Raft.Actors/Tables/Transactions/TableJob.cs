@@ -42,7 +42,7 @@ internal sealed record TableJob(JobKind Kind, long Id, string Subject, int Versi
     // A fill has the number of its pass in the same byte, and a copy its phase.
     private const byte DuplicatesMark = byte.MaxValue, UncheckedMark = 1;
 
-    /// <summary>The name of the last row that is done.</summary>
+    /// <summary>The name of the last row that is done, or for a job of the application, what its plan stores.</summary>
     public ReadOnlyMemory<byte> Cursor { get; init; }
 
     /// <summary>The name of the last row to do, or nothing before that is known. New rows could outrun a job.</summary>

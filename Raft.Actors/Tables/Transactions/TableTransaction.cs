@@ -52,8 +52,8 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>Whether a job of the application takes a step.</summary>
     public bool IsJobStep { get; set; }
 
-    /// <summary>Collects the keys that get or lose a row, in their order; or is null.</summary>
-    public List<(Row Key, bool IsAdded)>? KeyChanges { get; set; }
+    /// <summary>Collects the keys of the rows that change, in their order; or is null.</summary>
+    public List<(Row Key, bool IsAdded)>? ChangedKeys { get; set; }
 
     /// <summary>What to advise if a limit is passed now, because the library is at work; or null.</summary>
     public string? Remedy { get; set; }
@@ -320,6 +320,7 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     {
         if (table.Indexes.Length > 0)
             new IndexEntries(this, table, key).Replace(old is null ? null : TableRow.Of(old), next);
+        ChangedKeys?.Add((key, old is null && next is not null));
         if (old is null != next is null && Binding.Has(table))
             NoteKey(table, key, old);
         else if (old is not null && next is { } changed && HasRemovals && Binding.Has(table))
@@ -394,7 +395,6 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <summary>A key gets a row, or loses the one that it has.</summary>
     private void NoteKey(BoundTable table, Row key, Row? removed)
     {
-        KeyChanges?.Add((key, removed is null));
         if (removed is not null && table.Referrers.Length > 0)
             References.NoteRemoval(table, removed);
         if (removed is null && RemovalOf(table.Stored.Name, table.KeyIn(key)) is { } id)

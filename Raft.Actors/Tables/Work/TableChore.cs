@@ -103,10 +103,10 @@ internal sealed class TableChore(TableRelease release, TableTransaction tables, 
         var begun = job with { RetryMs = 0, Problems = [], Order = job.Order! with { Halt = JobHalt.None } };
         using var step = new JobStep(release, tables, Inputs, mayGrow ? null : NoRoom);
         var (next, hasEnded) = Step(begun, step.PlanOf);
-        if (hasEnded && !next.IsInFirstPass)
+        if (hasEnded && !next.IsUnchecked)
             new JobRecords(tables).End(next, RaftJobState.Done);
         else
-            new JobRecords(tables).Keep(hasEnded ? next with { IsInFirstPass = false, Cursor = default } : next);
+            new JobRecords(tables).Keep(hasEnded ? next with { IsUnchecked = false, Cursor = default } : next);
     }
 
     private void Advance(TableJob job)

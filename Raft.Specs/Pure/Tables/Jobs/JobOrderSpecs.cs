@@ -44,6 +44,26 @@ public sealed class JobOrderSpecs : JobBench
     }
 
     [Fact]
+    public void Also_after_a_migration_of_the_indexed_values()
+    {
+        DeployOver(() => ByRank().Descending());
+        Load(_items, 8, key => new(key, []));
+        var job = Send(new Visit());
+        Step();
+
+        Deploy<Scaled>((release, items) =>
+        {
+            release.Migrates(
+                items, (Unscaled old) => new Scaled(old.Rank * 100, old.Tags), row => new(row.Cents / 100, row.Tags));
+            release.Visits((Visit _) => items.Seek(row => row.Cents).Descending(), (_, key, _) => _visited.Add(key));
+        });
+        Activate(2);
+
+        Assert.Equal((RaftJobState.Done, 8), Finish(job));
+        Assert.Equal([8, 7, 6, 5, 4, 3, 2, 1], _visited);
+    }
+
+    [Fact]
     public void It_leaves_no_work_for_later_when_it_is_done()
     {
         DeployOver(ByRank);
@@ -77,6 +97,10 @@ public sealed class JobOrderSpecs : JobBench
         });
 
     private sealed record Item([RaftIndex] int Rank, [RaftIndex] RaftSet<string> Tags);
+
+    private sealed record Unscaled(int Rank, [RaftIndex] RaftSet<string> Tags);
+
+    private sealed record Scaled([RaftIndex] int Cents, [RaftIndex] RaftSet<string> Tags);
 
     [RaftType("visit")]
     private sealed record Visit : IRaftJob;

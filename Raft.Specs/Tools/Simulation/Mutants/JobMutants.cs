@@ -8,16 +8,20 @@ namespace Raft.Specs.Tools.Simulation.Mutants;
 internal static class JobMutants
 {
     private const string Simulated = nameof(JobSimulationSpecs), InSql = nameof(SqlReferenceSpecs);
+    private const string InOrder = nameof(JobOrderSimulationSpecs);
 
     public static readonly IReadOnlyList<Mutant> All =
     [
-        new("jobs: a row that a step has moved is visited again", nameof(VisitedRows),
-            "Where(one => one.IsAdded)", "Where(one => !one.IsAdded)") { Spec = Simulated },
-        new("jobs: the first pass marks no row", nameof(VisitedRows), ".Append(name)", "") { Spec = Simulated },
+        new("jobs: a row that a step has added is visited", nameof(VisitedRows),
+            "if (isDone)", "if (isDone && key == name)") { Spec = Simulated },
+        new("jobs: the first pass marks no row", nameof(VisitedRows),
+            "IsAdded: true", "IsAdded: false") { Spec = Simulated },
         new("jobs: a row that moves past the first pass is missed", nameof(VisitedRows),
-            "row && range.Has(row)", "row && !_hasMarks && range.Has(row)") { Spec = Simulated },
-        new("jobs: a job ignores the order of its range", nameof(JobStarts),
-            "IsInFirstPass = true", "IsInFirstPass = false") { Spec = nameof(JobOrderSpecs) },
+            "!Begun.EndsBefore(name)))", "!_hasMarks && !Begun.EndsBefore(name)))") { Spec = InOrder },
+        new("jobs: the first pass misses what its step has moved", nameof(VisitedRows),
+            "_hasMovedRows = true;", "") { Spec = InOrder },
+        new("jobs: a place counts in another range", nameof(VisitedRows),
+            "_at.Range != range.Print", "_at.Range == 0") { Spec = InOrder },
         new("jobs: the copy of a migration misses a step", nameof(JobStep),
             "_copy?.Follow(otherBytes: 0);", "_ = _copy;") { Spec = Simulated },
         new("jobs: a row that is being removed takes children", nameof(ReferenceChecks),
@@ -25,7 +29,7 @@ internal static class JobMutants
         new("jobs: a row leaves its removal", nameof(ReferenceChecks),
             "_escape is not null", "_escape is not null && _links.Count < 0") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a large removal skips its check", nameof(JobStarts),
-            "= isUnchecked }", "= isUnchecked && row is null }") { Spec = nameof(RemovalJobSpecs) },
+            "IsUnchecked = isUnchecked", "IsUnchecked = isUnchecked && row is null") { Spec = nameof(RemovalJobSpecs) },
         new("jobs: a removal in the queue lets in children", nameof(TableTransaction),
             "return other is null ? null", "return other is not { RowsDone: < 0 } ? null")
         {

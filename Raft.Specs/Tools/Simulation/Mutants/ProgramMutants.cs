@@ -20,7 +20,7 @@ internal static class ProgramMutants
 
         // A job visits no row twice, and no new orphan is visible.
         Of("each step of a job begins with its first row", nameof(VisitedRows),
-            "range.RowsAfter(all.Job.Cursor, MaxSorted)", "range.RowsAfter(default, MaxSorted)"),
+            "range.RowsAfter(done, MaxSorted)", "range.RowsAfter(default, MaxSorted)"),
         Of("a new child needs no parent", nameof(ReferenceChecks),
             "!link.IsRemoval && (!exists ||", "!link.IsRemoval && (_links.Count < 0 ||"),
 

@@ -1,0 +1,101 @@
+using Raft.Actors.Machines;
+
+namespace Raft.Specs.Pure.Tables.Jobs;
+
+/// <summary>
+/// Each visit moves some row, while releases change the range. Wherever the steps end, the job must take the same rows
+/// as a plain loop.
+/// </summary>
+public sealed class JobOrderSimulationSpecs : JobBench
+{
+    private const int Rows = 12, Ranks = 30;
+
+    private readonly Dictionary<int, int> _ranks = [];
+    private readonly HashSet<int> _visited = [];
+    private readonly List<(int Key, int Moved, int Rank)> _visits = [];
+    private RaftTable<int, Item> _items = null!;
+    private Order _order;
+
+    /// <summary>The last row of the pass in the range's order, as it was; or null before the first.</summary>
+    private (int Rank, int Key)? _place;
+
+    /// <summary>Whether no row was left ahead in that order.</summary>
+    private bool _isPast;
+
+    private enum Order
+    {
+        Keys,
+        KeysDown,
+        Ranks,
+        RanksDown,
+    }
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, SpecRun.Size(40, 400))];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_job_takes_the_next_row_in_its_order_and_then_those_that_have_moved_past_it(int seed)
+    {
+        var random = new Random(seed);
+        DeployIn((Order)random.Next(4), random);
+        Load(_items, Rows, key => new(_ranks[key] = random.Next(Ranks)));
+        var job = Send(new Visit());
+
+        while (StateOf(job)!.State == RaftJobState.Running)
+        {
+            Engine.RowsOfAChore = random.Next(1, 8);
+            Step();
+            _visits.ForEach(Check);
+            _visits.Clear();
+            if (random.Next(5) == 0)
+                DeployIn((Order)random.Next(4), random);
+        }
+
+        Assert.Equal((RaftJobState.Done, Rows), Finish(job));
+    }
+
+    private void Check((int Key, int Moved, int Rank) visit)
+    {
+        var left = _ranks.Keys.Except(_visited).ToList();
+        var ahead = left.Where(key => _place is not { } place || PlaceOf(key).CompareTo(place) > 0).ToList();
+        _isPast |= ahead is [];
+        Assert.Equal(_isPast ? left.Min() : ahead.MinBy(PlaceOf), visit.Key);
+        _place = PlaceOf(visit.Key);
+        _visited.Add(visit.Key);
+        _ranks[visit.Moved] = visit.Rank;
+    }
+
+    private (int Rank, int Key) PlaceOf(int key) => _order switch
+    {
+        Order.Keys => (0, key),
+        Order.KeysDown => (0, -key),
+        Order.Ranks => (_ranks[key], key),
+        _ => (-_ranks[key], -key),
+    };
+
+    private void DeployIn(Order order, Random random)
+    {
+        if (order != _order)
+            (_order, _place, _isPast) = (order, null, false);
+        Deploy<Item>((release, items) =>
+        {
+            _items = items;
+            release.Visits((Visit _) => RangeIn(order), (_, key, _) =>
+            {
+                _visits.Add((key, random.Next(1, Rows + 1), random.Next(Ranks)));
+                items.Set(_visits[^1].Moved, new(_visits[^1].Rank));
+            });
+        });
+    }
+
+    private RaftRange<int, RaftItem<int, Item>> RangeIn(Order order)
+    {
+        var range = order is Order.Keys or Order.KeysDown ? _items.Seek() : _items.Seek(item => item.Rank);
+        return order is Order.KeysDown or Order.RanksDown ? range.Descending() : range;
+    }
+
+    private sealed record Item([RaftIndex] int Rank);
+
+    [RaftType("visit")]
+    private sealed record Visit : IRaftJob;
+}
