@@ -9,7 +9,8 @@ internal static class RemovedSettings
 {
     private const string Threads = "the plug-ins have threads of their own";
     private const string Hold = "the data now stores its hold. If this setting is on, first run raft hold --config "
-        + "on each stopped node, or its effects will run";
+        + "on each stopped node, or its effects will run. Start a node without data only after all others are "
+        + "upgraded, so that it gets the hold from them";
     private const string Tables = "a node finds its tables under any name";
 
     // The keys are below raft. Each can also be a section.
