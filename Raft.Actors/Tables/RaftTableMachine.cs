@@ -79,8 +79,9 @@ public abstract class RaftTableMachine : RaftMachine, IDurableStateMachine
     /// run between its steps.
     /// </summary>
     /// <remarks>
-    /// It visits rows in the order of their range: each that stays in the range exactly once, and no row twice. It goes
-    /// on after elections, restarts and releases. If a row fails, it waits there as a problem, and tries again.
+    /// It visits each row that stays in the range exactly once, and no row twice. It follows the order of the range,
+    /// but rows that are added or moved meanwhile can come last. It goes on after elections, restarts and releases. If
+    /// a row fails, it waits there as a problem, and tries again.
     /// </remarks>
     /// <param name="range">
     /// Returns a range of a table or of one of its indexes. Each step calls it again, so it cannot read rows.

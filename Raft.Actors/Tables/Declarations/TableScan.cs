@@ -38,8 +38,8 @@ internal sealed record TableScan
     /// <summary>Whether its rows come in the ascending order of their keys.</summary>
     public bool IsInKeyOrder => !IsDescending && (_index is null || HasOneValue);
 
-    /// <summary>A positive checksum of its order and its bounds.</summary>
-    public long Print => 1L + ChecksumOf([.. Low.AsSpan(_id.Length), 0, .. High.AsSpan(_id.Length)]);
+    /// <summary>A positive checksum of its order. As for a token, its bounds may move, perhaps with a clock.</summary>
+    public long Print => 1L + ChecksumOf([]);
 
     /// <summary>The bytes before those to which the next bound applies.</summary>
     private byte[] Fixed { get; init; }

@@ -6,8 +6,8 @@ namespace Raft.Actors.Machines;
 /// The rows that a job visits in one step. Rows can move within an index while it runs, but never within their table.
 /// So its last pass goes in the order of their keys, and the last key says what is done: a row that stays in the range
 /// is visited exactly once, and no row twice. If the range has another order, a first pass follows that, and marks each
-/// row. That leaves only the rows that have moved past it. The first pass can begin again at any time, and does so when
-/// a release or a migration has changed the range.
+/// row. That leaves only rows that were added or moved meanwhile. The first pass can begin again at any time, and does
+/// so when a release or a migration has changed the order.
 /// </summary>
 /// <param name="tables">The transaction.</param>
 /// <param name="range">The job's range as the step begins.</param>

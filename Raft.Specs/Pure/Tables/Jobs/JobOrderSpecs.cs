@@ -44,6 +44,14 @@ public sealed class JobOrderSpecs : JobBench
     }
 
     [Fact]
+    public void Also_if_a_bound_moves_with_a_clock()
+    {
+        var now = 100;
+
+        Check(() => ByRank().Before(now++));
+    }
+
+    [Fact]
     public void Also_after_a_migration_of_the_indexed_values()
     {
         DeployOver(() => ByRank().Descending());
