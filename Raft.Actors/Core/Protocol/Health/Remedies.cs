@@ -160,8 +160,8 @@ internal readonly record struct Remedies(string? Group, ClusterConfiguration Mem
             "No data is lost, and the active class goes on. Correct the conversion, and give the successor a new "
             + "version number. Or correct the state with a command, and rehearse the activation again.", null),
         ProblemCode.TablesIncompatible => (
-            "No data has changed. Correct this release as the message says, or deploy the one that ran before. If it "
-            + "has upgraded RaftAkka on all members of another group or shard, keep that version of the library.", null),
+            "No data has changed. Correct this release as the message says, or deploy the one that ran before. If all "
+            + "members of another group or shard have a newer RaftAkka by now, build that release with it.", null),
         ProblemCode.IndexFailed => (
             "Correct those rows with a command or raft correct. Then run raft tables --rebuild-index, which names "
             + "any further ones. Or deploy a release without the index, and drop it.", null),
