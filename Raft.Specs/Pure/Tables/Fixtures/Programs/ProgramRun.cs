@@ -19,7 +19,7 @@ internal sealed class ProgramRun
     [ThreadStatic]
     private static (int Seed, bool HasRelations, List<GeneratedRelease>? Releases) _lastProgram;
 
-    private readonly List<((byte[]? Image, int Entries) Data, int Rollout, bool IsMisled)> _backups = [];
+    private readonly List<((byte[]? Image, int Entries) Data, int Rollout, bool IsMisled, Shape Root)> _backups = [];
     private readonly Action<string>? _trace;
     private readonly Random _random;
     private readonly EngineCluster _cluster;
@@ -37,6 +37,12 @@ internal sealed class ProgramRun
     /// order, and then takes the addition of the newer one for a removal by the older one.
     /// </summary>
     private bool _mayBeMisled;
+
+    /// <summary>
+    /// Whether a restore has gone back to before the property that this rollout widens. A catalog that then gets the
+    /// wider type first cannot tell the previous release from a careless narrowing.
+    /// </summary>
+    private bool _mayLackNarrowType;
 
     /// <summary>The lines that the previous release may need in this rollout: see <see cref="LinesFor"/>.</summary>
     private string[] _linesOfOld = [];
@@ -101,6 +107,7 @@ internal sealed class ProgramRun
         Events.UnionWith([$"edit {next.Plan.Edit}", $"flaw {next.Plan.Flaw}", .. RelationCallers.EditsOf(next.Plan)]);
         _backups.RemoveAll(backup => _cluster.ModelAt(backup.Data.Entries).Version < old.Plan.Version);
         (_mayHaveMissedOld, _mayBeMisled, _linesOfOld) = (false, false, LinesFor(old.Plan, next.Plan));
+        _mayLackNarrowType = false;
         if (_deferred is not null && next.Plan.Edit == Edit.AddProperty && _random.Next(2) == 0)
             Deploy(next);                       // before any of the older timers has fired
         for (var left = StepsOfARollout; left > 0; left--)
@@ -141,6 +148,8 @@ internal sealed class ProgramRun
             Note(_mayHaveMissedOld ? "a full rollback after a restore" : "a full rollback");
         else if (MayNeedLine(why) && !why.Contains("Revive(", StringComparison.Ordinal))
             Note("a rollback that needs a line");
+        else if (_mayLackNarrowType && why.Contains("' is stored as Int", StringComparison.Ordinal))
+            Note("a rollback that needs the wider type");
         else
             throw new CheckFailed($"the previous release cannot return: {why}");
     }
@@ -249,14 +258,17 @@ internal sealed class ProgramRun
                 Note("an election");
                 break;
             case < 89:
-                _backups.Add((EngineCluster.Snapshot(CaughtUp(node)), next.Number, _mayHaveMissedOld));
+                var data = EngineCluster.Snapshot(CaughtUp(node));
+                _backups.Add((data, next.Number, _mayHaveMissedOld, node.Engine.Binding.Catalog.Root));
                 Note("a snapshot");
                 break;
             case < 90 when _backups.Count > 0:
-                var (backup, rollout, isMisled) = _backups[_random.Next(_backups.Count)];
+                var (backup, rollout, isMisled, root) = _backups[_random.Next(_backups.Count)];
                 _backups.RemoveAll(later => later.Data.Entries > backup.Entries);
                 _mayHaveMissedOld |= rollout < next.Number;
                 _mayBeMisled |= rollout < next.Number && isMisled;
+                _mayLackNarrowType |= next.Plan is { Edit: Edit.Widen, Subject.Name: var widened }
+                    && !root.Flatten().Any(part => part.Name == widened);
                 _cluster.Restore(backup);
                 Note("a restore");
                 Array.ForEach(_cluster.Nodes, Declare);

@@ -83,11 +83,19 @@ internal sealed class RelationModel(GeneratedMachine leader, TableResult result,
         let key = int.Parse(name[job.Visits.Length..], CultureInfo.InvariantCulture)
         select (key, (int)JsonNode.Parse(visit.Json.Span)!);
 
+    /// <summary>
+    /// A copy cannot take two rows that a failed unique index has left. The job shows that until its next step.
+    /// </summary>
+    private bool MeetsOldDuplicate(TableJob job, PlainModel model, ImmutableArray<TableJob> jobs) =>
+        job.Problems[0].Contains("has the same values", StringComparison.Ordinal)
+        && (TypedBytes.NameIn(result.Cause.Command) != job.Order!.Command
+            || (TableJob.CopyIn(jobs) is not null && model.Duplicates(Plan).Any()));
+
     private PlainModel WithJobs(PlainModel model, ImmutableArray<TableJob> jobs)
     {
         foreach (var job in jobs)
         {
-            if (job.Order?.Halt == JobHalt.Failed)
+            if (job.Order?.Halt == JobHalt.Failed && !MeetsOldDuplicate(job, model, jobs))
                 throw new CheckFailed($"the {job} fails: {job.Problems[0]}");
             if (job.Order is { Halt: not JobHalt.None and var halt })
                 note($"a job that halts: {halt}");
