@@ -175,24 +175,10 @@ internal sealed record TableScan
             : new SortedSet<Row>(rows.Where(row => row.Name.Span.SequenceCompareTo(name.Span) > 0), Row.Order);
     }
 
-    /// <summary>The place of its last entry, or nothing. A place is a name without the id, which can change.</summary>
-    public ReadOnlyMemory<byte> LastPlace() =>
-        (this with { IsDescending = !IsDescending }).Entries().FirstOrDefault()?.Name[_id.Length..] ?? default;
-
-    /// <summary>The places of its entries as they are now, each with the name of its row.</summary>
-    /// <param name="after">The place before the first, or nothing.</param>
-    /// <param name="last">The place of the last.</param>
-    public IEnumerable<(Row Name, ReadOnlyMemory<byte> Place)> Places(
-        ReadOnlyMemory<byte> after, ReadOnlyMemory<byte> last)
-    {
-        var rest = after.IsEmpty ? this : Beyond([.. _id, .. after.Span]);
-        rest = IsDescending ? rest.Between([.. _id, .. last.Span], High) : rest.Between(Low, [.. _id, .. last.Span, 0]);
-        return from entry in rest.Entries(_tables.Rows.Changes.Copy())
-               let row = _index is null ? entry : IndexEntries.KeyOfRow(entry, _table.BoundIn(_tables))
-               select (row, entry.Name[_id.Length..]);
-    }
-
-    /// <summary>The place at which a search returns a stored row, or nothing if it is outside the range.</summary>
+    /// <summary>
+    /// The place at which a search returns a stored row, or nothing if it is outside the range. A place is a name
+    /// without the id, which can change.
+    /// </summary>
     public ReadOnlyMemory<byte> PlaceOf(Row row)
     {
         ReadOnlyMemory<byte> name = _index is not null ? FirstEntryOf(row) : Covers(row.Name.Span) ? row.Name : default;
@@ -376,8 +362,8 @@ internal sealed record TableScan
         return false;
     }
 
-    private IEnumerable<Row> Entries(RowChanges? asOf = null) =>
-        InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, asOf ?? _asOf));
+    private IEnumerable<Row> Entries() =>
+        InOrder().SelectMany(one => _tables.Rows.Between(Stored, one.Low, one.High, IsDescending, _asOf));
 
     /// <summary>Null if there are more.</summary>
     private IEnumerable<Row>? EntriesUpTo(int most) => Pass(most + 1).Count > most ? null : Entries();

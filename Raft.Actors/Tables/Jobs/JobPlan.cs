@@ -8,7 +8,7 @@ namespace Raft.Actors.Machines;
 /// <param name="Handle">Does the work for one of them. It returns a violation to report, or null.</param>
 internal sealed record JobPlan(TableJob Job, IEnumerable<Row> Rows, Func<Row, string?> Handle)
 {
-    /// <summary>Whether one of those rows has any work, or null if all have.</summary>
+    /// <summary>Whether one of those rows has work now, or null if all have. It may note one for later.</summary>
     public Func<Row, bool>? Includes { get; init; }
 
     /// <summary>Returns the job's cursor after one of those rows.</summary>

@@ -9,9 +9,6 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal sealed class JobRecords(TableTransaction tables)
 {
-    /// <summary>Ids from here on are those of no table and no index.</summary>
-    private const long FirstIdOfMarks = 1L << 62;
-
     private static readonly Row TotalsKey = MetaRows.Key(MetaKind.JobTotals);
 
     /// <summary>The id of the last job, and the number of those that have ended.</summary>
@@ -25,9 +22,6 @@ internal sealed class JobRecords(TableTransaction tables)
 
         set => tables.Rows.Put(TotalsKey.With(new CompactWriter().Number(value.LastId).Number(value.Ended).Written));
     }
-
-    /// <summary>The prefix of the entries that name the rows ahead of a job which it must not visit.</summary>
-    public static byte[] MarksOf(JobOrder order) => KeyBytes.PrefixOf(FirstIdOfMarks | order.Id);
 
     /// <summary>The place of a job's shard in its set.</summary>
     public static int ShardOf(long id, int shards) => (int)(Math.Max(0, id) % shards);
@@ -72,13 +66,12 @@ internal sealed class JobRecords(TableTransaction tables)
         queue.Add(job);
     }
 
-    /// <summary>Ends a running job, has any marks erased that it has left, and gives its place to the next.</summary>
+    /// <summary>Ends a running job, has any notes erased that it has left, and gives its place to the next.</summary>
     public RaftJob End(TableJob job, RaftJobState state)
     {
-        var order = job.Order!;
-        tables.SetJob(job, tables.Rows.WithPrefix(TableHead.Entries, MarksOf(order)).Any()
-            ? new(JobKind.EraseIndex, FirstIdOfMarks | order.Id, $"the notes of job {order.Id}")
-            : null);
+        var notes = new JobNotes(tables.Rows, job.Order!);
+        tables.SetJob(
+            job, notes.IsEmpty ? null : new(JobKind.EraseIndex, notes.Id, $"the notes of job {job.Order!.Id}"));
         GivePlaceOf(job);
         return Remember(job, state);
     }

@@ -20,6 +20,13 @@ public abstract class JobBench : TableBench
 
     private protected void Step() => Request(TableRequestKind.Chore);
 
+    /// <summary>Takes steps until the job has visited a row. It may have to note its rows first.</summary>
+    private protected void Begin(RaftJob job)
+    {
+        while (StateOf(job) is { State: RaftJobState.Running, RowsDone: 0 })
+            Step();
+    }
+
     private protected (RaftJobState State, long RowsDone) Finish(RaftJob job)
     {
         ClockMs += 10_000;

@@ -4,7 +4,7 @@ namespace Raft.Specs.Pure.Tables.Jobs;
 
 /// <summary>
 /// Each visit moves some row, while releases change the range. Wherever the steps end, the job must take the same rows
-/// as a plain loop.
+/// as a loop over a list that is sorted before the first visit in each order.
 /// </summary>
 public sealed class JobOrderSimulationSpecs : JobBench
 {
@@ -16,11 +16,8 @@ public sealed class JobOrderSimulationSpecs : JobBench
     private RaftTable<int, Item> _items = null!;
     private Order _order;
 
-    /// <summary>The last row of the pass in the range's order, as it was; or null before the first.</summary>
-    private (int Rank, int Key)? _place;
-
-    /// <summary>Whether no row was left ahead in that order.</summary>
-    private bool _isPast;
+    /// <summary>The rows that are left, as they were sorted; or null before the first visit in this order.</summary>
+    private Queue<int>? _sorted;
 
     private enum Order
     {
@@ -34,7 +31,7 @@ public sealed class JobOrderSimulationSpecs : JobBench
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_job_takes_the_next_row_in_its_order_and_then_those_that_have_moved_past_it(int seed)
+    public void A_job_takes_its_rows_in_the_order_that_they_had_before_the_first_visit(int seed)
     {
         var random = new Random(seed);
         DeployIn((Order)random.Next(4), random);
@@ -56,11 +53,8 @@ public sealed class JobOrderSimulationSpecs : JobBench
 
     private void Check((int Key, int Moved, int Rank) visit)
     {
-        var left = _ranks.Keys.Except(_visited).ToList();
-        var ahead = left.Where(key => _place is not { } place || PlaceOf(key).CompareTo(place) > 0).ToList();
-        _isPast |= ahead is [];
-        Assert.Equal(_isPast ? left.Min() : ahead.MinBy(PlaceOf), visit.Key);
-        _place = PlaceOf(visit.Key);
+        _sorted ??= new(_ranks.Keys.Except(_visited).OrderBy(PlaceOf));
+        Assert.Equal(_sorted.Dequeue(), visit.Key);
         _visited.Add(visit.Key);
         _ranks[visit.Moved] = visit.Rank;
     }
@@ -76,7 +70,7 @@ public sealed class JobOrderSimulationSpecs : JobBench
     private void DeployIn(Order order, Random random)
     {
         if (order != _order)
-            (_order, _place, _isPast) = (order, null, false);
+            (_order, _sorted) = (order, null);
         Deploy<Item>((release, items) =>
         {
             _items = items;

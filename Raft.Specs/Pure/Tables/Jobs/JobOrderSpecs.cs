@@ -26,21 +26,43 @@ public sealed class JobOrderSpecs : JobBench
     public void In_the_items_of_a_collection(bool isDescending) =>
         Check(() => _items.Seek(item => item.Tags).From("1") is var all && isDescending ? all.Descending() : all);
 
-    [Fact]
-    public void Rows_that_others_add_at_the_end_of_the_index_cannot_outrun_it()
+    /// <summary>Their keys lie between those of the first rows, as random ones do.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Rows_that_others_add_are_visited_in_order_or_not_at_all(bool isDescending)
     {
-        DeployOver(ByRank);
-        Do(() => Array.ForEach([1, 2, 3, 4, 5, 1000], key => _items.Set(key, new(key, []))));
+        DeployOver(() => isDescending ? ByRank().Descending() : ByRank());
+        Do(() => Array.ForEach([1, 2, 3, 4, 5, 6, 7], rank => _items.Set(rank * 100, new(rank, []))));
         var job = Send(new Visit());
 
-        for (var key = -1; StateOf(job)!.State == RaftJobState.Running; key--)
+        for (var key = 699; StateOf(job)!.State == RaftJobState.Running; key--)
         {
-            Assert.True(key > -200, "the job does not end");
+            Assert.True(key > 600, "the job does not end");
             Step();
-            Do(() => Array.ForEach([0, 1, 2, 3], one => _items.Set((4 * key) + one, new(2000 - key, []))));
+            Do(() => _items.Set(key, new(1000 - key, [])));
         }
 
-        Assert.Equal([1, 2, 3, 4, 5, 1000], _visited.Take(6));
+        var ranks = Read(() => _visited.ConvertAll(key => _items[key].Rank));
+        Assert.Equal(isDescending ? ranks.OrderDescending() : ranks.Order(), ranks);
+        Assert.Equal([1, 2, 3, 4, 5, 6, 7], ranks.Where(rank => rank < 100).Order());
+    }
+
+    [Fact]
+    public void A_row_that_is_added_after_the_first_visit_is_left_out()
+    {
+        DeployOver(ByRank);
+        Do(() => Array.ForEach([1, 2, 3, 4, 5, 6, 7], key => _items.Set(key, new(-key, []))));
+        Do(() => _items.Set(100, new(0, [])));
+        var job = Send(new Visit());
+        Step();
+        Do(() => _items.Remove(100));
+        Begin(job);
+
+        Do(() => _items.Set(50, new(-50, [])));
+
+        Assert.Equal((RaftJobState.Done, 7), Finish(job));
+        Assert.Equal([7, 6, 5, 4, 3, 2, 1], _visited);
     }
 
     [Fact]
@@ -57,7 +79,7 @@ public sealed class JobOrderSpecs : JobBench
         DeployOver(() => ByRank().Descending());
         Load(_items, 8, key => new(key, []));
         var job = Send(new Visit());
-        Step();
+        Begin(job);
 
         Deploy<Scaled>((release, items) =>
         {

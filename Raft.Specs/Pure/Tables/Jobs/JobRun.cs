@@ -228,7 +228,7 @@ internal sealed class JobRun
         var indexes = Leader.Engine.Disk.Rows.Read(view => view.All().Where(row => row.Table == TableHead.Entries)
             .Select(row => new CompactReader(row.Name).Number()).ToList());
         if (indexes.Exists(id => id > Model.Catalog.LastId))
-            throw new CheckFailed("the marks of a job are left");
+            throw new CheckFailed("the notes of a job are left");
     }
 
     private bool HasChore()

@@ -16,8 +16,8 @@ public sealed class JobSpecs : JobBench
         Load(_items, 10, key => new(key % 2));
 
         var job = Send(new Raise(Below: 1));
-        Step();
-        Assert.Equal(new(job.Id, RaftJobState.Running, 3), StateOf(job));
+        Begin(job);
+        Assert.Equal(new(job.Id, RaftJobState.Running, 1), StateOf(job));
         DeployRaise();
 
         Assert.Equal((RaftJobState.Done, 5), Finish(job));
@@ -31,7 +31,7 @@ public sealed class JobSpecs : JobBench
         Load(_items, 6, key => new(10 - key));
 
         var job = Send(new Raise(Below: 100));
-        Step();
+        Begin(job);
         Do(() => _items.Set(1, new(-50)));
         Do(() => _items.Set(6, new(50)));
 
@@ -87,11 +87,11 @@ public sealed class JobSpecs : JobBench
         DeployRaise();
         Load(_items, 5, _ => new(0));
         var job = Send(new Raise(Below: 1));
-        Step();
+        Begin(job);
 
-        Assert.Equal(new(job.Id, RaftJobState.Cancelled, 3), Cancel(job));
-        Assert.Equal((RaftJobState.Cancelled, 3), Finish(job));
-        Assert.Equal("1 1 1 0 0", Ranks());
+        Assert.Equal(new(job.Id, RaftJobState.Cancelled, 1), Cancel(job));
+        Assert.Equal((RaftJobState.Cancelled, 1), Finish(job));
+        Assert.Equal("1 0 0 0 0", Ranks());
     }
 
     [Fact]

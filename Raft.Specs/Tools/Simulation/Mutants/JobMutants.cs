@@ -12,14 +12,13 @@ internal static class JobMutants
 
     public static readonly IReadOnlyList<Mutant> All =
     [
-        new("jobs: a row that a step has added is visited", nameof(VisitedRows),
-            "if (isDone)", "if (isDone && key == name)") { Spec = Simulated },
-        new("jobs: the first pass marks no row", nameof(VisitedRows),
-            "IsAdded: true", "IsAdded: false") { Spec = Simulated },
-        new("jobs: a row that moves past the first pass is missed", nameof(VisitedRows),
-            "!Begun.EndsBefore(name)))", "!_hasMarks && !Begun.EndsBefore(name)))") { Spec = InOrder },
-        new("jobs: the first pass misses what its step has moved", nameof(VisitedRows),
-            "_hasMovedRows = true;", "") { Spec = InOrder },
+        new("jobs: a row that a step has added is visited", nameof(JobNotes),
+            "&& rows.Find(NameOf(Never, key)) is not null", "&& key.IsEmpty") { Spec = Simulated },
+        new("jobs: a descending range ascends", nameof(JobNotes), "(byte)~one", "one") { Spec = InOrder },
+        new("jobs: a note is left", nameof(VisitedRows),
+            "tables.Rows.Delete(_note);", "_ = _note;") { Spec = nameof(JobOrderSpecs) },
+        new("jobs: the pass by key goes on between the notes", nameof(VisitedRows),
+            "_at.Note.IsEmpty ? ByKey()", "_at.Round >= 0 ? ByKey()") { Spec = nameof(JobOrderSpecs) },
         new("jobs: a place counts in another range", nameof(VisitedRows),
             "_at.Range != range.Print", "_at.Range == 0") { Spec = InOrder },
         new("jobs: the copy of a migration misses a step", nameof(JobStep),
