@@ -30,15 +30,17 @@ internal static class CommandHash
             // It does not fit the catalog, so only the same JSON is a repetition.
         }
 
-        return OfComplete(json, salt);
+        return OfComplete(StoredJson.Parse(json), salt);
     }
 
     /// <summary>The same for JSON that has exactly the properties of that revision.</summary>
-    public static byte[] OfComplete(ReadOnlyMemory<byte> json, ReadOnlySpan<byte> salt)
+    public static byte[] OfComplete(JsonElement json, ReadOnlySpan<byte> salt)
     {
-        var to = new CompactWriter(json.Length + salt.Length + 16).Blob(salt);
-        Write(to, StoredJson.Parse(json));
-        return [0, .. SHA256.HashData(to.Written.Span)];
+        var to = new CompactWriter(StoredJson.BytesOf(json).Length + salt.Length + 16).Blob(salt);
+        Write(to, json);
+        var hash = new byte[1 + SHA256.HashSizeInBytes];
+        SHA256.HashData(to.Written.Span, hash.AsSpan(1));
+        return hash;
     }
 
     private static void Write(CompactWriter to, JsonElement value)
@@ -46,6 +48,10 @@ internal static class CommandHash
         to.Byte((byte)value.ValueKind);
         switch (value.ValueKind)
         {
+            case JsonValueKind.Number when StoredJson.BytesOf(value) is [.., not (byte)'0'] digits
+                && !digits.ContainsAny(".eE"u8):
+                to.Number(digits.Length + 2).Raw(digits).Raw("e0"u8);
+                break;
             case JsonValueKind.Number: to.Text(Normalized(value.GetRawText())); break;
             case JsonValueKind.String: to.Characters(JsonText.Of(value)).Byte(0); break;
             case JsonValueKind.Array:
@@ -69,8 +75,6 @@ internal static class CommandHash
     /// <summary>Significant digits and an exponent, so that 1.50 equals 1.5 and 15e-1.</summary>
     private static string Normalized(string number)
     {
-        if (number is [.., not '0'] && !number.AsSpan().ContainsAny('.', 'e', 'E'))
-            return $"{number}e0";
         var parts = number.Split('e', 'E');
         var point = parts[0].IndexOf('.', StringComparison.Ordinal);
         var digits = parts[0].Replace(".", "", StringComparison.Ordinal).TrimStart('-', '0');

@@ -25,14 +25,18 @@ internal sealed class Receipts(
     /// <summary>Whether its key is that of another command, which this one replaces.</summary>
     private bool IsContinued { get; init; }
 
+    /// <summary>The command as it was sent.</summary>
+    private JsonElement Json { get; init; }
+
     /// <summary>Returns null if the command has no key.</summary>
     public static Receipts? For(TableTransaction tables, StoredMessage command, OnceKey once, long clockMs)
     {
         var property = once.Ids.Property;
         var shape = tables.Binding[MessageKind.Command, command.Name].Stored.Find(property)!;
-        if (shape.Since > command.Revision
-            || !StoredJson.Parse(command.Json).TryGetProperty(property, out var value)
-            || value.ValueKind == JsonValueKind.Null)
+        if (shape.Since > command.Revision)
+            return null;
+        var json = StoredJson.Parse(command.Json);
+        if (!json.TryGetProperty(property, out var value) || value.ValueKind == JsonValueKind.Null)
             return null;
         if (IsEmpty(value))
             throw new CommandFailedException(
@@ -49,6 +53,7 @@ internal sealed class Receipts(
             ? new(tables, Row.Key(TableHead.Receipts, name.Written), value.GetRawText(), command, clockMs, once.KeepMs)
             {
                 IsContinued = first is not null,
+                Json = json,
             }
             : throw new CommandFailedException($"the key {property} has more than {TableLimits.KeyBytes} bytes")
             {
@@ -209,14 +214,14 @@ internal sealed class Receipts(
     private byte[] HashAt(long revision, RequestShapes? own = null) =>
         tables.Binding[MessageKind.Command, command.Name] is var shapes && shapes.KnowsAll
         && revision == tables.Catalog.Revision && own?.HasRequestOf(command.SenderHash) == true
-            ? CommandHash.OfComplete(command.Json, Salt)
+            ? CommandHash.OfComplete(Json, Salt)
             : CommandHash.Of(command, shapes.Stored, revision, Salt);
 
     /// <summary>Both get the catalog's values for what they lack, so an added property is no difference.</summary>
     private bool IsRepetitionOf(ReadOnlyMemory<byte> first, long revision)
     {
         if (CommandHash.IsOne(first))
-            return first.Span.SequenceEqual(CommandHash.OfComplete(command.Json, Salt))
+            return first.Span.SequenceEqual(CommandHash.OfComplete(Json, Salt))
                 || first.Span.SequenceEqual(HashAt(revision));
         var shape = tables.Binding[MessageKind.Command, command.Name].Stored;
         try

@@ -77,9 +77,11 @@ internal sealed record TableResult(
                 (name, value) = (both[..name.Length], both[name.Length..]);
             }
 
-            result.Rows[at] = isDeleted ? Row.Key(table, name, number) : new Row(table, name, number, value);
-            if ((kind & HasFormer) != 0)
-                result.Rows[at] = result.Rows[at].Over(FormerRow.Read(ref from));
+            // It is made as the state will keep it, because each copy of a row is garbage on every node.
+            var former = (kind & HasFormer) != 0 ? FormerRow.Read(ref from) : default;
+            result.Rows[at] = isDeleted
+                ? Row.Key(table, name, number).Over(former)
+                : new Row(table, name, number, value) { Former = former, IsNew = former.IsAbsent };
         }
 
         if (!from.Complete)

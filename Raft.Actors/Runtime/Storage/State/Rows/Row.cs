@@ -45,13 +45,13 @@ internal sealed class Row
     public bool IsDeleted { get; }
 
     /// <summary>Whether it hides no row below its <see cref="RowLayer"/>.</summary>
-    public bool IsNew { get; private init; }
+    public bool IsNew { get; init; }
 
     /// <summary>
     /// In a result: the row that it replaces. In a <see cref="RowLayer"/>: the row that it hides, unless this node has
     /// read that itself.
     /// </summary>
-    public FormerRow Former { get; private init; }
+    public FormerRow Former { get; init; }
 
     /// <summary>What the row adds to the state.</summary>
     public RowSum Sum => SumWith(Value.Length, Checksum);
