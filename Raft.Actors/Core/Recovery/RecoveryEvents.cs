@@ -90,7 +90,9 @@ internal static class RecoveryEvents
     /// <exception cref="InvalidDataException">The node has no data.</exception>
     public static RecoveryForced Hold(Ledger ledger, string note) => ledger.Log.LastIndex > 0
         ? new RecoveryForced(ledger.Configuration.WithHold(true), note)
-        : throw new InvalidDataException("the node has no data of this group, so there is nothing to put on hold");
+        : throw new InvalidDataException(
+            "the node has no data of this group, so there is nothing to put on hold. Check the folder and the group. A "
+            + "new member gets the hold from the others, so start it only when none of them has version 0.8.0");
 
     /// <summary>The members whose addresses a stopped node has stored.</summary>
     public static List<NodeId> MembersOf(Ledger ledger, HighWaterMark? mark) =>
