@@ -128,9 +128,9 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     {
         if (_jobs.Values.FirstOrDefault().Order is { } job)
             throw new InvalidDataException(
-                $"job {job.Id} of {job.Command} still runs where the log ends, so its later steps would stay. End it "
-                + $"with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log backup has "
-                + "its end");
+                $"job {job.Id} of {job.Command} still runs or waits where the log ends, so its later steps would stay. "
+                + $"End it with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log "
+                + "backup has its end");
         var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
         var (references, partlyKept) = (new UndoneReferences(end, _notes), new HashSet<long>());
         for (var number = _count; number > 0; number--)

@@ -21,6 +21,9 @@ internal sealed class JobNotes(RowTransaction rows, JobOrder order)
 
     public long Id => FirstId | order.Id;
 
+    /// <summary>The bytes that this object has added to the notes, less those that it has removed.</summary>
+    public long Growth { get; private set; }
+
     public bool IsEmpty => !rows.WithPrefix(TableHead.Entries, Prefix).Any();
 
     private byte[] Prefix => field ??= KeyBytes.PrefixOf(Id);
@@ -29,12 +32,21 @@ internal sealed class JobNotes(RowTransaction rows, JobOrder order)
     {
         // No place begins with another, so their complements have the opposite order.
         var sorted = isDescending ? Array.ConvertAll(place.ToArray(), one => (byte)~one) : place;
-        rows.Put(NameOf(round, sorted).With(key.ToArray()));
+        var note = NameOf(round, sorted).With(key.ToArray());
+        rows.Put(note);
+        Growth += note.Sum.Bytes;
+    }
+
+    public void Remove(Row note)
+    {
+        rows.Delete(note);
+        Growth -= note.Sum.Bytes;
     }
 
     public void Exclude(ReadOnlyMemory<byte> key)
     {
-        Add(key, Never, key, isDescending: false);
+        if (!Excludes(key))
+            Add(key, Never, key, isDescending: false);
         _hasExclusions = true;
     }
 

@@ -36,7 +36,7 @@ internal sealed class VisitedRows(TableTransaction tables, TableScan range, Tabl
         return new(Begun, (_at.Note.IsEmpty ? ByKey() : []).Concat(ByNote()), Visit)
         {
             Includes = IsDueNow,
-            CursorAt = _ => _at.Write(),
+            CursorAt = _ => (_at with { NoteBytes = _at.NoteBytes + _notes.Growth }).Write(),
         };
     }
 
@@ -70,7 +70,7 @@ internal sealed class VisitedRows(TableTransaction tables, TableScan range, Tabl
         var key = _table.KeyIn(name);
         var place = !_notes.Excludes(key) && tables.Rows.Find(name) is { } row ? range.PlaceOf(row) : default;
         if (_note is not null)
-            tables.Rows.Delete(_note);
+            _notes.Remove(_note);
         if (place.IsEmpty)
             return false;
         if (_note is null ? _at.Round == 0 : _notes.IsOf(_note, _at.Round))

@@ -86,7 +86,8 @@ internal sealed class TableEngine : IMachineRunner, IResultWriter, IDeclaredRele
 
     public bool HasSize => true;
 
-    public long StateBytes => Disk.Rows.Head.Rows.Bytes;
+    /// <summary>Without the notes of jobs, which could fill the state and so stop the job that uses them up.</summary>
+    public long StateBytes => Disk.Rows.Head.Rows.Bytes - VisitCursor.NoteBytesOf(_applied.Jobs);
 
     public int Level => FeatureLevel.Tables - 1 + Schema.Newest;
 

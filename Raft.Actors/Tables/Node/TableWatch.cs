@@ -95,6 +95,10 @@ internal sealed class TableWatch(
                 || TableMessages.ReadRequest(command) is (TableRequestKind.DropIndex, _))
             && NotUpgraded() is [_, ..] others)
             return RefuseDuringRollout(others, order.Version);
+        // A paused build would leave the tables without that index, and so perhaps without a way to make room.
+        if (TableMessages.ReadRequest(command) is (TableRequestKind.RebuildIndex, _) && tables.WrongEntry is null
+            && _room.WhyPaused is { } full)
+            return new CommandAnswer.StateFull($"the index could not be built again, because {full}. Make room first");
         return order.Version > 0 ? Migrations.Refuse(order) : Migrations.RefusePaused(command);
     }
 

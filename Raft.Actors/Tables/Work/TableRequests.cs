@@ -105,7 +105,7 @@ internal sealed class TableRequests(TableRelease release, TableTransaction table
     {
         var name = Encoding.UTF8.GetString(bytes.Span);
         return Catalog.Indexes.FirstOrDefault(index => index.Name == name)
-            ?? throw new CommandFailedException($"there is no index {name}");
+            ?? throw new CommandFailedException($"there is no index {name}. raft tables shows the names");
     }
 
     private string DropIndex(TableIndex index)

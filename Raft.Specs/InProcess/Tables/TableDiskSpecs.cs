@@ -166,6 +166,20 @@ public sealed class TableDiskSpecs : IDisposable
     }
 
     [Fact]
+    public void A_full_state_keeps_an_index_that_it_could_not_build_again()
+    {
+        var users = new UserTables(_ward, nodes: 1, "raft.max-state-size = 128KiB", Indexed);
+        for (var key = 1; key <= 100; key++)
+            users.Get(client => client.TrySend(new Put(key, $"{key}", Length: 900)));
+        var rebuild = TableMessages.Request(TableRequestKind.RebuildIndex, "users:Email:unique"u8);
+
+        var answer = Cluster.Wait(_ward.Leader.Group().Client.Execute(rebuild, Ward.Limit));
+
+        Assert.Contains("Make room first", Assert.IsType<CommandAnswer.StateFull>(answer).Reason);
+        Assert.Equal(1, users.Read(new Owner("1".PadRight(900))));
+    }
+
+    [Fact]
     public void Disks_that_fill_together_refuse_new_data_while_reads_and_deletions_go_on()
     {
         var users = new UserTables(_ward);

@@ -106,6 +106,24 @@ public sealed class JobOrderSpecs : JobBench
         Assert.False(Engine.HasChore(ClockMs));
     }
 
+    [Fact]
+    public void Its_notes_do_not_count_towards_the_size_of_the_state()
+    {
+        DeployOver(ByRank);
+        Load(_items, 300, key => new(-key, []));
+        var job = Send(new Visit());
+        var (before, most) = (Engine.StateBytes, 0L);
+
+        for (; StateOf(job)!.State == RaftJobState.Running; Step())
+        {
+            // Only the job's cursor grows.
+            Assert.InRange(Engine.StateBytes - before, 0, 100);
+            most = Math.Max(most, Engine.Disk.Rows.Head.Rows.Bytes - before);
+        }
+
+        Assert.InRange(most, 10_000, 20_000);
+    }
+
     private RaftRange<int, RaftItem<int, Item>> ByRank() => _items.Seek(item => item.Rank);
 
     private void Check<TBound>(Func<RaftRange<TBound, RaftItem<int, Item>>> range)

@@ -16,7 +16,7 @@ internal static class JobMutants
             "&& rows.Find(NameOf(Never, key)) is not null", "&& key.IsEmpty") { Spec = Simulated },
         new("jobs: a descending range ascends", nameof(JobNotes), "(byte)~one", "one") { Spec = InOrder },
         new("jobs: a note is left", nameof(VisitedRows),
-            "tables.Rows.Delete(_note);", "_ = _note;") { Spec = nameof(JobOrderSpecs) },
+            "_notes.Remove(_note);", "_ = _note;") { Spec = nameof(JobOrderSpecs) },
         new("jobs: the pass by key goes on between the notes", nameof(VisitedRows),
             "_at.Note.IsEmpty ? ByKey()", "_at.Round >= 0 ? ByKey()") { Spec = nameof(JobOrderSpecs) },
         new("jobs: a place counts in another range", nameof(VisitedRows),
