@@ -23,8 +23,8 @@ public abstract class JobBench : TableBench
     /// <summary>Takes steps until the job has visited a row. It may have to note its rows first.</summary>
     private protected void Begin(RaftJob job)
     {
-        while (StateOf(job) is { State: RaftJobState.Running, RowsDone: 0 })
-            Step();
+        for (var left = 1000; StateOf(job) is { State: RaftJobState.Running, RowsDone: 0 }; Step())
+            Assert.True(--left > 0, "the job visits no row");
     }
 
     private protected (RaftJobState State, long RowsDone) Finish(RaftJob job)

@@ -59,7 +59,7 @@ public sealed class JobOrderSpecs : JobBench
         Do(() => _items.Remove(100));
         Begin(job);
 
-        Do(() => _items.Set(50, new(-50, [])));
+        Do(() => _items.Set(50, new(50, [])));
 
         Assert.Equal((RaftJobState.Done, 7), Finish(job));
         Assert.Equal([7, 6, 5, 4, 3, 2, 1], _visited);
