@@ -169,6 +169,7 @@ internal sealed class StateFile : IDisposable
 
     private static StateFile Open(string path, string tables)
     {
+        RollbackJournal.Check(path);
         if (CheckedFiles.IsAvailable && SavedChecksums.Read(path) is { } saved)
         {
             // Any release changes the first page when it opens the file. The other checksums are still evidence then.

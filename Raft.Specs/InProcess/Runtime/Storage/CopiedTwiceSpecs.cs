@@ -58,12 +58,12 @@ public sealed class CopiedTwiceSpecs
             await using var move = new Move(Uses[use], new Random(seed));
             await move.CopyWhileItRuns();
             await move.RunOn(replacesState: seed % 4 == 3);
-            var hasFormerState = await move.StopAndCopy(isKilled: seed % 2 == 0);
+            var hasFormerFile = await move.StopAndCopy(isKilled: seed % 2 == 0);
 
-            // Only the files of a state that the node has deleted meanwhile may count as damage.
+            // Only a database or a rollback journal that the node has deleted meanwhile may count as damage.
             var found = await move.CountInCopy();
             Assert.True(
-                found == move.Written || (found is null && hasFormerState),
+                found == move.Written || (found is null && hasFormerFile),
                 $"seed {seed}: the copy has {found} of {move.Written} writes. {move.Refusal}");
         }
     }
@@ -104,6 +104,21 @@ public sealed class CopiedTwiceSpecs
         await move.StopAndCopy(isKilled: true);
 
         Assert.Equal(move.Written, await move.CountInCopy());
+    }
+
+    [UnixTheory]
+    [InlineData("tables")]
+    [InlineData("store")]
+    [InlineData("journal")]
+    public async Task The_rollback_journal_of_an_earlier_copy_does_not_empty_the_state(string use)
+    {
+        await using var move = new Move(Uses[use], new Random(1));
+        var state = await move.CopyWithJournalOfCreation();
+        var whole = OpenFile.Read(state);
+
+        Assert.Null(await move.CountInCopy());
+        Assert.Contains("copy it again into an empty folder", move.Refusal);
+        Assert.Equal(whole, OpenFile.Read(state));
     }
 
     private static async Task Execute(RaftClient client, ReadOnlyMemory<byte> command) =>
@@ -181,7 +196,7 @@ public sealed class CopiedTwiceSpecs
             }
         }
 
-        /// <summary>Returns whether the copy has a state's database that the original has no more.</summary>
+        /// <summary>Returns whether the copy has a database or a rollback journal that the original has lost.</summary>
         public async Task<bool> StopAndCopy(bool isKilled)
         {
             if (!isKilled)
@@ -196,7 +211,24 @@ public sealed class CopiedTwiceSpecs
                     && pair.First.Name == pair.Second.Name && bytes.AsSpan().SequenceEqual(pair.Second.Bytes));
             });
             files.ForEach(file => Paste(file.Name, file.Bytes!));
-            return NamesIn(_new).Except(files.Select(file => file.Name)).Any(name => Path.GetExtension(name) == ".db");
+            return NamesIn(_new).Except(files.Select(file => file.Name))
+                .Any(name => Path.GetExtension(name) is ".db" or ".db-journal");
+        }
+
+        /// <summary>Returns the copy's database with the state, after a first pass that has met its creation.</summary>
+        public async Task<string> CopyWithJournalOfCreation()
+        {
+            await Start(_old, OnDisk);
+            for (var snapshots = 0; snapshots < 3; snapshots++)
+            {
+                await Work(3);
+                Assert.IsType<CommandAnswer.Committed>(await _group.Client.TakeSnapshot(MaxWait));
+            }
+
+            await StopAndCopy(isKilled: false);
+            var state = Assert.Single(Directory.GetFiles(_new, "*-*.db", SearchOption.AllDirectories));
+            InterruptedCreationSpecs.LeaveJournal(state, "PRAGMA auto_vacuum = INCREMENTAL");
+            return state;
         }
 
         /// <summary>Returns null if the node refuses to start.</summary>

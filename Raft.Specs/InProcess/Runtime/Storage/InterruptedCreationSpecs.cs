@@ -11,17 +11,12 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
     private const int PageBytes = 4096;
 
     private readonly DiskNode _node = new();
-    private readonly TempFolder _folder = TempFolder.Create("creation");
 
     private StoredNodes Files => StoredNodes.In(Path.GetDirectoryName(_node.Journal)!);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync()
-    {
-        _folder.Dispose();
-        return _node.DisposeAsync();
-    }
+    public Task DisposeAsync() => _node.DisposeAsync();
 
     [Theory]
     [InlineData(false, false)]
@@ -72,8 +67,7 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
         await _node.Set("x", "1");
         await _node.Stop();
         var whole = await File.ReadAllBytesAsync(_node.Journal);
-        Interrupt(_node.Journal, "", pagesLeft: 1);
-        await File.WriteAllBytesAsync(_node.Journal, whole);
+        LeaveJournal(_node.Journal);
 
         _node.Start();
 
@@ -81,10 +75,11 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
         Assert.Equal(whole, OpenFile.Read(_node.Journal));
     }
 
-    /// <summary>Leaves the rollback journal of an open transaction, and pages that never reached the disk.</summary>
-    private void Interrupt(string file, string committed, int pagesLeft)
+    /// <summary>Puts the rollback journal of an open transaction beside a file.</summary>
+    internal static void LeaveJournal(string file, string committed = "")
     {
-        var source = Path.Combine(_folder, "source.db");
+        using var folder = TempFolder.Create("creation");
+        var source = Path.Combine(folder, "source.db");
         using var connection = new SqliteConnection($"{SqliteFile.ConnectionTo(source)};Pooling=False");
         connection.Open();
         // Without syncs, SQLite completes the header of the journal at once.
@@ -93,6 +88,12 @@ public sealed class InterruptedCreationSpecs : IAsyncLifetime
         using var journal = File.Open(source + "-journal", FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         using var copy = File.Create(file + "-journal");
         journal.CopyTo(copy);
+    }
+
+    /// <summary>Leaves a rollback journal, and pages that never reached the disk.</summary>
+    private static void Interrupt(string file, string committed, int pagesLeft)
+    {
+        LeaveJournal(file, committed);
         File.WriteAllBytes(file, new byte[pagesLeft * PageBytes]);
     }
 }
