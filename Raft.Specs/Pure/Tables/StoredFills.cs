@@ -11,13 +11,13 @@ internal static class StoredFills
         engine.Binding.Catalog.Activate(
             version, [.. paths.Select(path => new TableStep(version, StepKind.Fill, path))]));
 
-    /// <summary>Activates a version whose migrations have not copied a row yet.</summary>
-    public static void ActivateCopy(TableEngine engine, CommandContext context, int version)
+    /// <summary>The result that activates a version whose migrations have not copied a row yet.</summary>
+    public static ReadOnlyMemory<byte> ActivationOfCopy(TableEngine engine, int version)
     {
         var (catalog, source) = (engine.Binding.Catalog, engine.Migrations.All.First().Source.Name);
         var copy = new TableJob(JobKind.Copy, engine.Binding[source].Stored.Id, source, version);
-        Apply(
-            engine, context, [copy],
+        return ResultOf(
+            engine, [copy],
             catalog.Activate(version, [.. engine.Schema.Steps.Where(step => step.Version > catalog.Version)]));
     }
 
@@ -39,17 +39,14 @@ internal static class StoredFills
         var running = TableJob.ReadAll(new RowTransaction(rows.View).Find(key)?.Value ?? default);
         var fills = paths.Select(
             path => new TableJob(kind, engine.Binding[path.Split('.')[0]].Stored.Id, path, version));
-        Apply(engine, context, isFirst ? [.. fills, .. running] : [.. running, .. fills], catalog);
+        engine.Apply(context, ResultOf(engine, isFirst ? [.. fills, .. running] : [.. running, .. fills], catalog));
     }
 
-    private static void Apply(TableEngine engine, CommandContext context, TableJob[] jobs, TableCatalog catalog)
-    {
-        var result = new TableResult(
+    private static ReadOnlyMemory<byte> ResultOf(TableEngine engine, TableJob[] jobs, TableCatalog catalog) =>
+        new TableResult(
             new(EntryCause.Tick), engine.Disk.Rows.Head.Position, ResultOutcome.Committed, default,
             [
                 MetaRows.Key(MetaKind.Catalog).With(catalog.Write()),
                 MetaRows.Key(MetaKind.Jobs).With(TableJob.WriteAll([.. jobs])),
-            ]);
-        engine.Apply(context, result.Write());
-    }
+            ]).Write();
 }

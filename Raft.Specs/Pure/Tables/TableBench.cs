@@ -296,7 +296,11 @@ public abstract class TableBench : ILeaderInputs
     /// <summary>
     /// Activates a version with its migrations before their copy, as a leader with version 0.8.0 does.
     /// </summary>
-    private protected void ActivateFirst(int version = 2) => StoredFills.ActivateCopy(Engine, NextContext(), version);
+    private protected void ActivateFirst(int version = 2)
+    {
+        _uncommitted.Enqueue((NextContext(), StoredFills.ActivationOfCopy(Engine, version)));
+        ApplyNext();
+    }
 
     private protected void CheckIndexes()
     {

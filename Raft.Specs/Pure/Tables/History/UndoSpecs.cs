@@ -125,6 +125,22 @@ public sealed class UndoSpecs : UndoBench
         Assert.Equal(2, steps[0].Lines[0].Version);
     }
 
+    /// <summary>Version 0.8.0 activates first, and its rows keep their old form until the copy ends.</summary>
+    [Fact]
+    public void Undo_does_not_cross_the_end_of_a_copy_that_has_followed_its_activation()
+    {
+        var items = Start<First>();
+        DoAt(1, () => Array.ForEach([1, 2, 3, 4], key => items.Set(key, new(key))));
+        var wide = Deploy<Wide>((release, table) =>
+            release.Migrates(table, (First old) => new Wide(old.Size * 10), back => new First(back.Size / 10)));
+        ActivateFirst();
+        DoAt(Wrong, () => wide.Set(1, new(50)));
+        BatchUtcMs = 9000;
+        FinishChores();
+
+        Assert.Contains("version 2 has changed items after it", Assert.Single(Undo()).Step.Obstacle);
+    }
+
     [Fact]
     public void An_activation_keeps_only_the_commands_on_the_tables_that_it_has_changed()
     {
