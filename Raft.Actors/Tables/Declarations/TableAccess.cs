@@ -105,7 +105,7 @@ internal sealed class TableAccess(
         var written = stored.Store(tables, table, name, json, old, value);
         if (tables.Copying is null
             && (stored.NewFault(tables, table, old, (key, json), (value, written))
-                ?? DerivedIndexes.ProblemOf(row, () => old is null ? null : RowIn(tables, old))) is { } problem)
+                ?? (DerivedIndexes.AreIn(row) ? StaleIndex(tables, old, row) : null)) is { } problem)
             throw tables.Fail(new($"a row of {Name} cannot be set: {problem}"));
         tables.Copying?.Written.Add((table, new(0, json, written)));
         tables.TablesUsed?.Add(Name);
@@ -357,6 +357,9 @@ internal sealed class TableAccess(
             tables.Inherits(ValueFaults.In(release.Format, value, type, complete.Span));
         return value;
     }
+
+    private string? StaleIndex(TableTransaction tables, Row? replaced, object row) =>
+        DerivedIndexes.ProblemOf(row, () => replaced is null ? null : RowIn(tables, replaced));
 
     /// <summary>The first fault that is neither in the replaced row nor in any other that was read; or null.</summary>
     private string? NewFault(

@@ -48,9 +48,10 @@ internal static class CommandHash
         to.Byte((byte)value.ValueKind);
         switch (value.ValueKind)
         {
-            case JsonValueKind.Number when StoredJson.BytesOf(value) is [.., not (byte)'0'] digits
-                && !digits.ContainsAny(".eE"u8):
-                to.Number(digits.Length + 2).Raw(digits).Raw("e0"u8);
+            case JsonValueKind.Number when StoredJson.BytesOf(value) is var digits && !digits.ContainsAny(".eE"u8)
+                && digits.TrimEnd((byte)'0') is [.., not (byte)'-'] significant
+                && digits.Length - significant.Length is < 10 and var zeros:
+                to.Number(significant.Length + 2).Raw(significant).Byte((byte)'e').Byte((byte)('0' + zeros));
                 break;
             case JsonValueKind.Number: to.Text(Normalized(value.GetRawText())); break;
             case JsonValueKind.String: to.Characters(JsonText.Of(value)).Byte(0); break;

@@ -11,8 +11,7 @@ namespace Raft.Actors.Machines;
 /// <see cref="FeatureLevel.SafeDefaults"/> it has the command itself, and version 0.8.0 writes no shape. A second row
 /// sorts the receipts by that time, so a chore finds the expired ones.
 /// </summary>
-internal sealed class Receipts(
-    TableTransaction tables, Row key, string keyText, StoredMessage command, long clockMs, long keepMs)
+internal sealed class Receipts(TableTransaction tables, Row key, StoredMessage command, long clockMs, long keepMs)
 {
     private const byte ByKey = 0, ByEnd = 1;
     private const byte Frees = 0, Restores = 1;
@@ -27,6 +26,9 @@ internal sealed class Receipts(
 
     /// <summary>The command as it was sent.</summary>
     private JsonElement Json { get; init; }
+
+    /// <summary>Its key, for messages.</summary>
+    private JsonElement Id { get; init; }
 
     /// <summary>Returns null if the command has no key.</summary>
     public static Receipts? For(TableTransaction tables, StoredMessage command, OnceKey once, long clockMs)
@@ -50,10 +52,11 @@ internal sealed class Receipts(
             .Text(property).Number((first?.Find(property) ?? shape).Since);
         var limit = name.Written.Length + TableLimits.KeyBytes;
         return name.Key(value, shape).Written.Length <= limit
-            ? new(tables, Row.Key(TableHead.Receipts, name.Written), value.GetRawText(), command, clockMs, once.KeepMs)
+            ? new(tables, Row.Key(TableHead.Receipts, name.Written), command, clockMs, once.KeepMs)
             {
                 IsContinued = first is not null,
                 Json = json,
+                Id = value,
             }
             : throw new CommandFailedException($"the key {property} has more than {TableLimits.KeyBytes} bytes")
             {
@@ -65,7 +68,7 @@ internal sealed class Receipts(
     public static Receipts OfCorrection(TableTransaction tables, UInt128 id, int lineage, long clockMs, long keepMs)
     {
         var name = new CompactWriter().Byte(ByKey).Text("").Integer(id).Number(lineage);
-        return new(tables, Row.Key(TableHead.Receipts, name.Written), "", new(""), clockMs, keepMs);
+        return new(tables, Row.Key(TableHead.Receipts, name.Written), new(""), clockMs, keepMs);
     }
 
     /// <summary>
@@ -154,7 +157,7 @@ internal sealed class Receipts(
             : reply;
 
         CommandFailedException Reused(string problem) =>
-            new($"the command '{command.Name}' was already applied for the key {keyText}, {problem}")
+            new($"the command '{command.Name}' was already applied for the key {Id.GetRawText()}, {problem}")
             {
                 Kind = FailureDetails.OfLibrary(FailureCodes.ReusedId),
             };
@@ -169,14 +172,14 @@ internal sealed class Receipts(
         if (_old is not null)
             tables.Rows.Put(SecondRow(EndOf(_old)));
         var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
-        tables.Rows.Put(SecondRow(clockMs + keepMs).With(value.Written), FormerRow.Of(null));
+        tables.Rows.Set(SecondRow(clockMs + keepMs), value.Written, FormerRow.Of(null));
         var revision = Math.Min(command.Revision, tables.Catalog.Revision);
         value.Number(revision).Blob(asHash ? HashAt(revision, shapes) : command.Json.Span).Blob(reply.Span);
         if (shapes is not null)
             value.Number(StoredReply.Register(tables, shapes));
         if (shapes is not null && !tables.HasMetHidden && tables.Binding.KnowsUpTo is { } known)
             value.Number(known);
-        tables.Rows.Put(key.With(value.Written), FormerRow.Of(_old));
+        tables.Rows.Set(key, value.Written, FormerRow.Of(_old));
     }
 
     /// <summary>Such a key was left out by mistake, and would make different requests look like one.</summary>
@@ -200,9 +203,12 @@ internal sealed class Receipts(
 
     private static long EndOf(Row either) => new CompactReader(either.Value).Number();
 
-    private static byte[] EndingAt(long endMs) => new CompactWriter(16).Byte(ByEnd).Integer(endMs).Written.ToArray();
+    private static byte[] EndingAt(long endMs) => EndingAt(endMs, []).ToArray();
 
-    private Row SecondRow(long endMs) => Row.Key(TableHead.Receipts, (byte[])[.. EndingAt(endMs), .. key.Name.Span]);
+    private static ReadOnlyMemory<byte> EndingAt(long endMs, ReadOnlySpan<byte> name) =>
+        new CompactWriter(name.Length + 10).Byte(ByEnd).Integer(endMs).Raw(name).Written;
+
+    private Row SecondRow(long endMs) => Row.Key(TableHead.Receipts, EndingAt(endMs, key.Name.Span));
 
     /// <summary>
     /// Two commands that share their keys never repeat each other, because their replies may differ in unit.

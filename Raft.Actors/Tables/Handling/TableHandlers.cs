@@ -163,11 +163,13 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         var own = handler.ShapesIn(release.Format);
         var caller = _callers.Expected(tables, message, own);
         var receipt = release.OnceKeys.TryGetValue(message.Name, out var once)
-            ? Readable(tables, () => Receipts.For(tables, message, once, scope.Context.ClockMs))
+            ? Readable(tables, (tables, message, once, scope.Context.ClockMs), static all =>
+                Receipts.For(all.tables, all.message, all.once, all.ClockMs))
             : null;
         if (receipt?.FirstReply(Bytes, handler.Reply, own, caller) is { } first)
             return first;
-        var command = Readable(tables, () => Read(tables.Binding, MessageKind.Command, message, handler.Type));
+        var command = Readable(tables, (Host: this, tables.Binding, message, handler.Type), static all =>
+            all.Host.Read(all.Binding, MessageKind.Command, all.message, all.Type));
         if (cause == EntryCause.Timer)
             tables.Inherits(ValueFaults.In(release.Format, command, handler.Type, message.Json.Span));
         var foreign = Foreign(tables, MessageKind.Command, message, own);
@@ -178,7 +180,7 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             throw tables.Fail(StoredJson.Unknown(chosen));
         if (foreign?.Ignored is { } unknown && AwaitsHandover())
             throw tables.Fail(StoredJson.Unknown(unknown));
-        var check = isChecked && foreign is not null ? Watch(scope, before, foreign, message, Again) : null;
+        var check = isChecked && foreign is not null ? Watch(scope, before, foreign, message, Again(handler)) : null;
         if (foreign is not null && cause == EntryCause.Timer && Handlers.Failures.HasOneFor(handler.Type))
             scope.WhyNoFailure = foreign.WhyNotFor("the handler of its failure");
         tables.CommandName = message.Name;
@@ -202,11 +204,11 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
         receipt?.Keep(written, asHash: scope.Leader is { HasSafeDefaults: true }, own);
         return written;
 
-        void Again(TableTransaction aside, object variant)
+        static Action<TableTransaction, object> Again(RequestHandler handler) => (aside, variant) =>
         {
             aside.Runs(handler.Code, variant);
             handler.Run(variant);
-        }
+        };
     }
 
     /// <summary>Call it before a handler. It returns the check for afterwards.</summary>
@@ -241,13 +243,13 @@ internal sealed class TableHandlers(TableRelease release, Func<CatalogBinding> a
             : Compare(tables, message, tables.Binding[kind, message.Name]);
 
     private static ForeignCommand? Compare(TableTransaction tables, StoredMessage message, ShapePair shapes) =>
-        Readable(tables, () => ForeignCommand.Of(message, shapes, tables.Binding.Schema));
+        Readable(tables, message, stored => ForeignCommand.Of(stored, shapes, tables.Binding.Schema));
 
-    private static T Readable<T>(TableTransaction tables, Func<T> read)
+    private static T Readable<TFrom, T>(TableTransaction tables, TFrom from, Func<TFrom, T> read)
     {
         try
         {
-            return read();
+            return read(from);
         }
         catch (Exception broken) when (broken is not OutOfMemoryException)
         {

@@ -30,7 +30,7 @@ internal readonly record struct IndexValues(ReadOnlyMemory<byte> Key, JsonElemen
 
     /// <summary>The values of one sorted list that another lacks.</summary>
     public static IndexValue[] Except(IndexValue[] values, IndexValue[] others) =>
-        others is [] ? values : Array.FindAll(values, value => Array.BinarySearch(others, value) < 0);
+        values is [] || others is [] ? values : Array.FindAll(values, value => Array.BinarySearch(others, value) < 0);
 
     /// <summary>Writes one value as an index has it.</summary>
     public static CompactWriter Write(
@@ -85,7 +85,7 @@ internal readonly record struct IndexValues(ReadOnlyMemory<byte> Key, JsonElemen
 
     private IndexValue With(JsonElement first, TableIndex index, Shape[] columns)
     {
-        var (to, hasNull, hasUnnamed) = (new CompactWriter().Number(index.Id), false, false);
+        var (to, hasNull, hasUnnamed) = (new CompactWriter(24).Number(index.Id), false, false);
         for (var at = 0; at < columns.Length; at++)
         {
             var value = at == 0 ? first : ValueOf(index, at);

@@ -13,7 +13,7 @@ namespace Raft.Actors.Machines;
 internal sealed class RemovalCheck(TableRelease release, TableTransaction tables, RemovalWalk.Node root)
 {
     private readonly DoomedRows _doomed = new(
-        tables, release.References.CascadesBelow(root.Table), (_, key) => Row.Order.Compare(key, root.Row) == 0);
+        tables, release.References.CascadesBelow(root.Table), (_, key) => Row.Compare(key, root.Row) == 0);
 
     /// <summary>Gives a row after each look, whose name is the cursor for the next.</summary>
     /// <param name="cursor">The name of a reference, and a place in its index without the id; or nothing.</param>

@@ -57,7 +57,7 @@ internal sealed class RemovalWalk(TableRelease release, TableTransaction tables,
     /// <summary>The caller removes <see cref="Due"/> before it asks for the next row. The root comes last.</summary>
     public IEnumerable<Row> Rows() => Walk(() => false);
 
-    private bool IsRoot(Row row) => Row.Order.Compare(row, root.Row) == 0;
+    private bool IsRoot(Row row) => Row.Compare(row, root.Row) == 0;
 
     private IEnumerable<Row> Walk(Func<bool> ends)
     {

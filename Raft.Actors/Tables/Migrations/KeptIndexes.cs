@@ -10,7 +10,7 @@ namespace Raft.Actors.Machines;
 internal static class KeptIndexes
 {
     private static readonly EqualityComparer<Row> SameEntry = EqualityComparer<Row>.Create((one, other) =>
-        Row.Order.Compare(one, other) == 0 && one!.Value.Span.SequenceEqual(other!.Value.Span));
+        Row.Compare(one!, other!) == 0 && one!.Value.Span.SequenceEqual(other!.Value.Span));
 
     /// <summary>The stored indexes that a new copy of some migrations can try to keep.</summary>
     /// <remarks>The function of a later version may search a new table, and must find only copied rows there.</remarks>

@@ -71,7 +71,7 @@ internal sealed class DeletedRuns
     }
 
     private Row? EndAfter(Row key, int direction) =>
-        (direction == Row.Forward ? Find(key)?.Last : Find(key)?.First) is { } end && Row.Order.Compare(end, key) != 0
+        (direction == Row.Forward ? Find(key)?.Last : Find(key)?.First) is { } end && Row.Compare(end, key) != 0
             ? end
             : null;
 
@@ -91,6 +91,6 @@ internal sealed class DeletedRuns
     private sealed record Run(Row First, Row Last)
     {
         public bool Has(Row key) => key.Table.Number == First.Table.Number
-            && Row.Order.Compare(First, key) <= 0 && Row.Order.Compare(key, Last) <= 0;
+            && Row.Compare(First, key) <= 0 && Row.Compare(key, Last) <= 0;
     }
 }

@@ -46,7 +46,7 @@ internal static class KeyBytes
         (int number, { Type: nameof(Int32) }) => to.Byte(NotNull).Integer(number),
         (long number, { Type: nameof(Int64) }) => to.Byte(NotNull).Integer(number),
         (string text, { Type: nameof(String) }) => to.TextKey(text),
-        (Guid id, { Type: nameof(Guid) }) => to.Byte(NotNull).Raw(id.ToByteArray(bigEndian: true)),
+        (Guid id, { Type: nameof(Guid) }) => to.Byte(NotNull).Id(id),
         _ => null,
     };
 
@@ -103,12 +103,19 @@ internal static class KeyBytes
         return to.Byte((byte)((0x80 + length) ^ (number < 0 ? 0xFF : 0))).Raw(bytes[^length..]);
     }
 
+    private static CompactWriter Id(this CompactWriter to, Guid id)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        id.TryWriteBytes(bytes, bigEndian: true, out _);
+        return to.Raw(bytes);
+    }
+
     private static CompactWriter Atom(CompactWriter to, JsonElement value, string type) => type switch
     {
         nameof(String) or nameof(Char) => to.Characters(Read<string>(value)).Byte(0),
         nameof(RaftBytes) => to.Characters(System.Text.Encoding.Latin1.GetString(value.GetBytesFromBase64())).Byte(0),
         nameof(Boolean) => to.Flag(value.GetBoolean()),
-        nameof(Guid) => to.Raw(value.GetGuid().ToByteArray(bigEndian: true)),
+        nameof(Guid) => to.Id(value.GetGuid()),
         nameof(Single) => to.Integer(Rank(Read<float>(value))),
         nameof(Double) => to.Integer(Rank(Read<double>(value))),
         nameof(Decimal) => to.Integer(Unscaled(value.GetDecimal())),

@@ -23,6 +23,10 @@ internal sealed class RowTransaction(
     /// <param name="present">What has its key now, if the caller knows that. It saves a read.</param>
     public void Put(Row row, FormerRow present = default) => Changes.Put(row.Over(present), inherits: true);
 
+    /// <summary>The same for a key and its new value.</summary>
+    public void Set(Row key, ReadOnlyMemory<byte> value, FormerRow present) =>
+        Put(new Row(key.Table, key.Name, key.Number, value) { Former = present }, present);
+
     /// <summary>Deletes a row that has just been read.</summary>
     public void Delete(Row row) => Put(Row.Key(row.Table, row.Name, row.Number), FormerRow.Of(row));
 
@@ -49,7 +53,7 @@ internal sealed class RowTransaction(
     {
         if (((asOf ?? Changes).Find(key) ?? unapplied?.Find(key)) is { } changed)
             return changed.IsDeleted ? null : changed;
-        if (_lastFound?.Table.Number == key.Table.Number && Row.Order.Compare(_lastFound, key) == 0)
+        if (_lastFound?.Table.Number == key.Table.Number && Row.Compare(_lastFound, key) == 0)
             return _lastFound;
         try
         {

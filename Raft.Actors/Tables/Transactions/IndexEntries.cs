@@ -102,16 +102,14 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
                     throw tables.Fail(Refusal(
                         table, index, duplicate, FailureDetails.OfLibrary(FailureCodes.Duplicate, index.Name)));
                 if (build is not { IsAbandoned: true })
-                    tables.Rows.Put(EntryOf(added.Bytes), build is null ? FormerRow.Of(null) : default);
+                    tables.Rows.Set(KeyOf(added.Bytes), ValueOfEntry, build is null ? FormerRow.Of(null) : default);
                 if (index.Parent is not null)
                     tables.References.NoteChild(table, index, added, next.Value);
             }
         }
 
-        if (hasBytes > hadBytes && Excess(next!.Value, hasBytes + BytesOf(after, Unchanged)) is { } excess)
+        if (hasBytes > hadBytes && Excess(next!.Value, hasBytes + UnchangedBytes(before, after)) is { } excess)
             throw tables.Fail(CommandFailedException.TooLarge(excess));
-
-        bool Unchanged(TableIndex index) => before.IsUnchanged(after, index);
     }
 
     /// <summary>Gives up the unique values that the row is about to lose, so that another row can take them.</summary>
@@ -175,6 +173,9 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
         return [.. stored];
     }
 
+    private long UnchangedBytes(IndexValues before, IndexValues after) =>
+        BytesOf(after, index => before.IsUnchanged(after, index));
+
     /// <summary>The size of the removal of a row's items and words from some indexes.</summary>
     private long BytesOf(IndexValues row, Func<TableIndex, bool> includes) => BytesOf(table.Indexes
         .Where(one => one.Index.HasSeveralEntries && includes(one.Index))
@@ -189,8 +190,9 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     private Row KeyOf(byte[] values) =>
         Row.Key(TableHead.Entries, (byte[])[.. values, .. key.Name.Span[table.Stored.Prefix.Length..]]);
 
-    private Row EntryOf(byte[] values) =>
-        KeyOf(values).With(new CompactWriter(2).Number(key.Name.Length - table.Stored.Prefix.Length).Written);
+    private Row EntryOf(byte[] values) => KeyOf(values).With(ValueOfEntry);
+
+    private ReadOnlyMemory<byte> ValueOfEntry => new CompactWriter(2).Number(table.KeyIn(key).Length).Written;
 
     private string? NewDuplicate(TableIndex index, IndexValue value, TableRow row)
     {
@@ -203,7 +205,7 @@ internal readonly struct IndexEntries(TableTransaction tables, BoundTable table,
     private string? Duplicate(byte[] values, TableRow row)
     {
         var own = KeyOf(values);
-        return tables.Rows.WithPrefix(TableHead.Entries, values).FirstOrDefault(one => Row.Order.Compare(one, own) != 0)
+        return tables.Rows.WithPrefix(TableHead.Entries, values).FirstOrDefault(one => Row.Compare(one, own) != 0)
             is { } other
             ? $"{row.KeyText} has the same values as {TableRow.Of(RowOf(other, table, tables)).KeyText}"
             : null;

@@ -145,7 +145,9 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
     /// <param name="otherBytes">The size of what the result has beside its rows.</param>
     public void RecordMissedRemovals(long otherBytes)
     {
-        foreach (var key in _missedRemovals ?? [])
+        if (_missedRemovals is null)
+            return;
+        foreach (var key in _missedRemovals)
         {
             if (rows.Changes.Find(key) is null
                 && rows.Changes.Bytes + otherBytes + TableResult.SizeOf(key) <= MaxResultBytes / 2)
@@ -325,16 +327,18 @@ internal sealed class TableTransaction(RowTransaction rows, TableState before)
             NoteKey(table, key, old);
         else if (old is not null && next is { } changed && HasRemovals && Binding.Has(table))
             References.NoteChange(table, TableRow.Of(old), changed);
-        var row = next is { } value ? key.With(value.Write()) : Row.Key(key.Table, key.Name);
-        rows.Put(row, FormerRow.Of(old));
-        if (row.Value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
+        var value = next?.Write() ?? default;
+        if (next is null)
+            rows.Put(Row.Key(key.Table, key.Name), FormerRow.Of(old));
+        else
+            rows.Set(key, value, FormerRow.Of(old));
+        if (value.Length - (old?.Value.Length ?? 0) is not 0 and var growth)
         {
             var sizeKey = MetaRows.Key(MetaKind.Size, table.Stored.Id);
             var size = rows.Find(sizeKey);
             var (count, bytes) = SizeIn(size);
             count += old is null ? 1 : next is null ? -1 : 0;
-            rows.Put(
-                sizeKey.With(new CompactWriter(16).Number(count).Number(bytes + growth).Written), FormerRow.Of(size));
+            rows.Set(sizeKey, new CompactWriter(16).Number(count).Number(bytes + growth).Written, FormerRow.Of(size));
         }
 
         CheckSize();

@@ -33,14 +33,12 @@ internal sealed class ResultDraft(
         catch (CommandFailedException refused)
         {
             var cause = new MachineEntry(EntryCause.Client, TypedBytes.Failure(EntryRules.Short(refused.Message)));
-            result = new(cause, tables.Before.Position, OutcomeOf(refused), default, []);
+            result = new(Stamped(cause), tables.Before.Position, OutcomeOf(refused), default, []);
         }
 
         tables.Rows.ThrowIfDiskFailed();
         if (result.Outcome == ResultOutcome.NeedsUpgrade && !tables.IsSameOnAllNodes)
             result = result with { Reply = Encoding.UTF8.GetBytes(self.Value ?? "") };
-        if (leader.BatchUtcMs is { } utcMs)
-            result = result with { Cause = result.Cause with { Stamp = new(utcMs, default) } };
         return (result, EntryRules.FaultIn(thrown));
     }
 
@@ -105,8 +103,11 @@ internal sealed class ResultDraft(
             step.ReplyBytes);
     }
 
+    private MachineEntry Stamped(MachineEntry cause) =>
+        leader.BatchUtcMs is { } utcMs ? cause with { Stamp = new(utcMs, default) } : cause;
+
     private TableResult Result(MachineEntry cause, ResultOutcome outcome, ReadOnlyMemory<byte> reply) =>
-        new(cause, tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All])
+        new(Stamped(cause), tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All])
         {
             Erased = tables.Rows.Erased,
         };

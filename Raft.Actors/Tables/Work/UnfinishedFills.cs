@@ -21,6 +21,8 @@ internal static class UnfinishedFills
     /// <summary>This comes first in each entry, so that no other job and no handler meets a fill.</summary>
     public static void End(TableTransaction tables)
     {
+        if (!tables.Jobs.Any(job => job.Kind == JobKind.Fill))
+            return;
         var first = tables.Jobs.TakeWhile(job => job.Kind != JobKind.Fill).Count();
         if (tables.Jobs.Skip(first).All(job => job.Kind is not (JobKind.Fill or JobKind.Copy) || IsHeld(job)))
             return;

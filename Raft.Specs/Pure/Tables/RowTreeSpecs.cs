@@ -29,8 +29,8 @@ public sealed class RowTreeSpecs
 
             var key = Any();
             Assert.Equal(before, copy.All);
-            Assert.Equal(model.Where(row => Row.Order.Compare(row, key) >= 0), tree.From(key, Row.Forward));
-            Assert.Equal(model.Where(row => Row.Order.Compare(row, key) <= 0).Reverse(), tree.From(key, Row.Backward));
+            Assert.Equal(model.Where(row => Row.Compare(row, key) >= 0), tree.From(key, Row.Forward));
+            Assert.Equal(model.Where(row => Row.Compare(row, key) <= 0).Reverse(), tree.From(key, Row.Backward));
         }
 
         // The names differ before and after the bytes that the tree keeps beside each row.

@@ -14,6 +14,8 @@ internal sealed class DerivedIndexes(ConstructorInfo constructor, StoredMember[]
 {
     private static readonly ConcurrentDictionary<Type, DerivedIndexes?> Known = new();
 
+    public static bool AreIn(object row) => Known.GetOrAdd(row.GetType(), Of) is not null;
+
     /// <summary>Names a stale value with its remedy, or returns null. One that was stale before may stay.</summary>
     /// <param name="row">The new row.</param>
     /// <param name="replaced">Returns the row that it replaces, or null.</param>

@@ -109,6 +109,27 @@ public sealed class FormerRowSpecs : TableBench, IDisposable
         Assert.Equal(RowsOf(Engine), Values(_follower.Disk.Rows.View.From(Row.Key(TableHead.Data))));
     }
 
+    /// <summary>New rows share a statement.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(51)]
+    [InlineData(70)]
+    [InlineData(150)]
+    public void A_follower_notices_a_row_too_many_among_many_new_ones(int planted)
+    {
+        if (planted > 0)
+            Plant(_follower, planted, RowFault.OtherValue);
+        Do(() => Enumerable.Range(51, 100).ToList().ForEach(key => _items.Set(key, new(key, "new"))));
+        Follow();
+
+        Snapshot(Engine);
+        Snapshot(_follower);
+
+        Assert.Equal(planted > 0, _follower.Disk.Rows.HeadOnDisk.Drift != 0);
+        Assert.Equal(150, RowsOf(Engine).Count);
+        Assert.Equal(RowsOf(Engine), Values(_follower.Disk.Rows.View.From(Row.Key(TableHead.Data))));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -31,6 +31,8 @@ internal static class ShortcutMutants
             "_replication.SendCommitIndex(received.From, turn);", "") { Spec = Reads },
         new("shortcuts: a snapshot does not check what it replaces", nameof(RowWriter),
             "if (database.ChangedRows == 1)", "if (database.ChangedRows >= 0)") { Spec = Rows },
+        new("shortcuts: a statement for several new rows does not check them", nameof(RowWriter),
+            "database.ChangedRows == SeveralRows", "database.ChangedRows <= SeveralRows") { Spec = Rows },
         new("shortcuts: a wrong row leaves the sum in memory unchanged", nameof(RowStore<>),
             "_head = _head.CorrectedBy(head.Rows - changes.Head.Rows);", "") { Spec = Rows },
         new("shortcuts: a wrong row in memory is not noticed", nameof(RowStore<>),

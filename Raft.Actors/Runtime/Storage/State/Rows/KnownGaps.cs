@@ -18,7 +18,7 @@ internal sealed class KnownGaps
     {
         foreach (var (low, high) in _gaps)
         {
-            if (high is null ? Row.Order.Compare(key, low) >= 0 : key.IsBetween(low, high))
+            if (high is null ? Row.Compare(key, low) >= 0 : key.IsBetween(low, high))
                 return true;
         }
 

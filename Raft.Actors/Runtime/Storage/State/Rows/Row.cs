@@ -29,7 +29,7 @@ internal sealed class Row
         (same.Table, same.Name, same.Number, same.Value, same.Checksum, same.IsDeleted);
 
     /// <summary>The order within a table. SQLite has the same.</summary>
-    public static IComparer<Row> Order { get; } = new KeyOrder();
+    public static IComparer<Row> Order { get; } = Comparer<Row>.Create(Compare);
 
     public RowTable Table { get; }
 
@@ -74,15 +74,13 @@ internal sealed class Row
     public RowSum SumWith(int valueBytes, uint checksum) => SumOf(Name.Length + valueBytes, Number, checksum);
 
     /// <summary>Whether it is from one key up to, and not including, another.</summary>
-    public bool IsBetween(Row low, Row high) => Order.Compare(this, low) >= 0 && Order.Compare(this, high) < 0;
+    public bool IsBetween(Row low, Row high) => Compare(this, low) >= 0 && Compare(this, high) < 0;
 
-    private sealed class KeyOrder : IComparer<Row>
-    {
-        public int Compare(Row? x, Row? y) =>
-            !x!.Name.Equals(y!.Name) && x.Name.Span.SequenceCompareTo(y.Name.Span) is not 0 and var order
-                ? order
-                : x.Number.CompareTo(y.Number);
-    }
+    /// <inheritdoc cref="Order"/>
+    public static int Compare(Row one, Row other) =>
+        one.Name.Span.SequenceCompareTo(other.Name.Span) is not 0 and var order
+            ? order
+            : one.Number.CompareTo(other.Number);
 }
 
 /// <summary>The size and the hash of a set of rows. A missing or an outdated row changes it.</summary>

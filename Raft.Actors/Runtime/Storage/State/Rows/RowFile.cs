@@ -74,8 +74,7 @@ internal sealed class RowFile<THead>(StateFile file) : IStateFile
     private RowSum Write(IEnumerable<Row> rows, IEnumerable<ErasedRange> erased)
     {
         using var writer = new RowWriter(file.Writer, THead.Layout, OpenReader);
-        foreach (var row in rows)
-            writer.Write(row);
+        writer.Write(rows);
         foreach (var range in erased)
             writer.Erase(range);
         return writer.Correction;

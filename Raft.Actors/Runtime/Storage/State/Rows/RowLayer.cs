@@ -33,7 +33,7 @@ internal sealed class RowLayer
         foreach (var row in lower)
         {
             var isHidden = false;
-            while (hasLater && Row.Order.Compare(later.Current, row) * direction is <= 0 and var order)
+            while (hasLater && Row.Compare(later.Current, row) * direction is <= 0 and var order)
             {
                 isHidden = order == 0;
                 yield return later.Current;

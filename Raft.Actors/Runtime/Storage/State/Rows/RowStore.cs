@@ -44,7 +44,7 @@ internal sealed class RowStore<THead> : IDisposable
     public THead HeadOnDisk { get; private set; }
 
     /// <summary>What the next commit has to write or to erase.</summary>
-    public long UncommittedBytes => _recent.Bytes + _recent.Erased.Sum(range => range.Sum.Bytes);
+    public long UncommittedBytes => _recent.Erased.Aggregate(_recent.Bytes, (all, range) => all + range.Sum.Bytes);
 
     /// <summary>The memory of all changes, also of those that are being committed.</summary>
     public long MemoryBytes => _recent.Bytes + (_captured?.Bytes ?? 0);

@@ -130,7 +130,7 @@ internal sealed class RowTree
         public Row Row { get; }
 
         public int CompareTo(Slot other) =>
-            _head != other._head ? _head.CompareTo(other._head) : Row.Order.Compare(Row, other.Row);
+            _head != other._head ? _head.CompareTo(other._head) : Row.Compare(Row, other.Row);
     }
 
     /// <summary>A leaf has rows. An inner node has a lower bound for each child, and ignores the first.</summary>
@@ -150,11 +150,11 @@ internal sealed class RowTree
             : children is not null ? ChildFor(new(key))
             : Search(new(key), 0) is var at && at >= 0 ? at : ~at + Math.Min(0, direction);
 
+        /// <summary>A binary search that tries the last row first, because ids and times ascend.</summary>
         public int Search(Slot key, int from)
         {
-            for (var to = count - 1; from <= to;)
+            for (int to = count - 1, middle = to; from <= to; middle = (from + to) / 2)
             {
-                var middle = (from + to) / 2;
                 var side = key.CompareTo(rows[middle]);
                 if (side == 0)
                     return middle;

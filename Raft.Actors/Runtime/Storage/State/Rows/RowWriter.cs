@@ -2,17 +2,19 @@ namespace Raft.Actors.Storage.State;
 
 /// <summary>
 /// Writes rows in one transaction. For a row that knows its <see cref="Row.Former"/>, the statement that writes it also
-/// checks what it replaces, so that costs no further search.
+/// checks what it replaces, so that costs no further search. New rows share a statement, because SQLite then keeps its
+/// cursor and need not search from the root for each.
 /// </summary>
 /// <param name="database">The connection that writes.</param>
 /// <param name="layout">The tables of its file.</param>
 /// <param name="openReader">Opens another connection, which sees the rows before the transaction.</param>
 internal sealed class RowWriter(Database database, RowLayout layout, Func<RowReader> openReader) : IDisposable
 {
-    private const int Kinds = (int)Change.DeleteKnown + 1, FormerChecksum = 5;
+    private const int Kinds = (int)Change.PutSeveralNew + 1, FormerChecksum = 5, Columns = 4, SeveralRows = 32;
 
     private readonly Statement?[] _statements = new Statement?[layout.Tables.Count * Kinds];
     private readonly List<LargeValues> _large = [.. layout.Tables.Select(table => new LargeValues(database, table))];
+    private readonly List<Row> _new = [];       // of one table, which wait for their statement
     private RowReader? _before;
 
     private enum Change
@@ -22,6 +24,7 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
         PutNew,
         PutKnown,
         DeleteKnown,
+        PutSeveralNew,
     }
 
     /// <summary>
@@ -30,19 +33,20 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
     /// </summary>
     public RowSum Correction { get; private set; }
 
-    public void Write(Row row)
+    /// <summary>Writes rows with different keys.</summary>
+    public void Write(IEnumerable<Row> rows)
     {
-        var value = row.Table.HasLargeValues && _large[row.Table.Number].TryKeep(row) ? [] : row.Value.Span;
-        if (row.Former.IsKnown)
+        foreach (var row in rows)
         {
-            var change = row.IsDeleted ? Change.DeleteKnown : row.Former.IsAbsent ? Change.PutNew : Change.PutKnown;
-            Run(change, row, value);
-            if (database.ChangedRows == 1)
-                return;
-            Correction += row.Former.SumAt(row) - ((_before ??= openReader()).Find(row)?.Sum ?? default);
+            if (row.Table.HasLargeValues && _large[row.Table.Number].TryKeep(row))
+                Write(row, []);
+            else if (row is { IsDeleted: false, Former.IsAbsent: true, Table.HasNames: true })
+                AddNew(row);
+            else
+                Write(row, row.Value.Span);
         }
 
-        Run(row.IsDeleted ? Change.Delete : Change.Put, row, value);
+        WriteRest();
     }
 
     /// <summary>Deletes a range, and compares the sum of its rows with that of the leader.</summary>
@@ -84,6 +88,8 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
             Change.Delete => $"DELETE FROM {table} WHERE {table.KeyCondition}",
             Change.PutNew => $"INSERT OR IGNORE {values}",
             Change.PutKnown => $"UPDATE OR IGNORE {table} SET value = ?2, checksum = ?3 {known}",
+            Change.PutSeveralNew => $"INSERT OR IGNORE INTO {table} VALUES "
+                + string.Join(", ", Enumerable.Repeat("(?, ?, ?, ?)", SeveralRows)),
             _ => $"DELETE FROM {table} {known}",
         };
     }
@@ -97,10 +103,56 @@ internal sealed class RowWriter(Database database, RowLayout layout, Func<RowRea
         delete.Execute();
     }
 
+    private void Write(Row row, ReadOnlySpan<byte> value)
+    {
+        if (row.Former.IsKnown)
+        {
+            var change = row.IsDeleted ? Change.DeleteKnown : row.Former.IsAbsent ? Change.PutNew : Change.PutKnown;
+            Run(change, row, value);
+            if (database.ChangedRows == 1)
+                return;
+            Correction += row.Former.SumAt(row) - ((_before ??= openReader()).Find(row)?.Sum ?? default);
+        }
+
+        Run(row.IsDeleted ? Change.Delete : Change.Put, row, value);
+    }
+
+    private void AddNew(Row added)
+    {
+        if (_new is [var first, ..] && first.Table.Number != added.Table.Number)
+            WriteRest();
+        _new.Add(added);
+        if (_new.Count < SeveralRows)
+            return;
+        var (insert, at) = (StatementOf(Change.PutSeveralNew, added.Table), 0);
+        foreach (var row in _new)
+        {
+            insert.Bind(at + 1, row.Number).Bind(at + 2, row.Value.Span).Bind(at + 3, row.Checksum)
+                .Bind(at + 4, row.Name.Span);
+            at += Columns;
+        }
+
+        insert.Execute();
+
+        // If a key was taken, each row is written again, and so compared with what the file had.
+        if (database.ChangedRows == SeveralRows)
+            _new.Clear();
+        WriteRest();
+    }
+
+    private void WriteRest()
+    {
+        foreach (var row in _new)
+            Write(row, row.Value.Span);
+        _new.Clear();
+    }
+
+    private Statement StatementOf(Change change, RowTable table) =>
+        _statements[(table.Number * Kinds) + (int)change] ??= database.Prepare(SqlOf(change, table));
+
     private void Run(Change change, Row row, ReadOnlySpan<byte> value)
     {
-        var write = _statements[(row.Table.Number * Kinds) + (int)change] ??=
-            database.Prepare(SqlOf(change, row.Table));
+        var write = StatementOf(change, row.Table);
         if (!row.IsDeleted)
             write.Bind(2, value).Bind(3, row.Checksum);
         if (change is Change.PutKnown or Change.DeleteKnown)
