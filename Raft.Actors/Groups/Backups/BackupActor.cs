@@ -83,7 +83,7 @@ internal sealed class BackupActor(RaftGroup group, BackupParticipants participan
 
     /// <summary>The configuration of a group or a shard that has data, or null.</summary>
     private static ClusterConfiguration? MembersOf(RaftGroup? shard) =>
-        shard?.Link.History?.Epoch is not null ? shard.Link.Members
+        shard?.Link.LastIndex > 0 ? shard.Link.Members
         : shard?.PlacedShard?.Entry is { History: not 0 } placed ? placed.Members
         : null;
 

@@ -128,6 +128,38 @@ public sealed class HoldSpecs : IDisposable
         }
     }
 
+    /// <summary>Restored data gets its identity with the first commit, which can wait for a large snapshot.</summary>
+    [Fact]
+    public void A_leader_on_hold_writes_no_backup_before_its_history_has_an_identity()
+    {
+        _ward.Start(machine: _ => NewDiary(), hocon: $$"""
+            raft.backup { every = 4s, keep = 99, folder = "{{$"{_folder}".WithSlashes()}}" }
+            raft.election-timeout { min = 10s, max = 12s }
+            """);
+        Cluster.Wait(Client.Hold(Ward.Limit));
+        _ward.Pass(2);
+        Assert.All(Cluster.Nodes, node => Cluster.Wait(node.Group().Client.TakeSnapshot(Ward.Limit)));
+        var before = Directory.GetFiles(_folder);
+        foreach (var node in Cluster.Nodes)
+        {
+            LedgerSnapshot? saved = null;
+            Edit(node, _ => [], each: record => saved = record.Event as LedgerSnapshot ?? saved);
+            Edit(node, _ => [], saved! with { History = null });
+            Cluster.Isolate(node);
+        }
+
+        Cluster.Heal();
+        Cluster.AdvanceUntil(() => Cluster.Nodes.Any(Leads));
+        var leader = Cluster.Nodes.Single(Leads);
+        Cluster.Isolate(leader);
+        _ward.Pass(9);
+
+        Assert.True(leader.Group().Link is { Serving.IsReady: true, History: null });
+        Assert.Equal(before, Directory.GetFiles(_folder));
+
+        static bool Leads(TestNode node) => node.Group().Link.Role.Now?.Role == NodeRole.Leader;
+    }
+
     private void AddWork()
     {
         Cluster.Send(new Diary.Post("invoice"));
@@ -151,9 +183,11 @@ public sealed class HoldSpecs : IDisposable
     }
 
     /// <summary>Stops a node, writes to its journal as an offline tool does, and starts it again.</summary>
-    private void Edit(TestNode node, Func<Ledger, IReadOnlyList<RaftEvent>> events)
+    private void Edit(
+        TestNode node, Func<Ledger, IReadOnlyList<RaftEvent>> events, LedgerSnapshot? snapshot = null,
+        Action<JournalRecord>? each = null)
     {
-        var job = new JournalJob(_ward.Group, node.Group().Settings, _ => { }, events, null, new());
+        var job = new JournalJob(_ward.Group, node.Group().Settings, each ?? (_ => { }), events, snapshot, new());
         Cluster.Restart(node, _ => { });
         Cluster.World.Spawn(node.System, JournalEditor.Props(job), "edit");
         Cluster.Wait(job.Done.Task);
