@@ -126,12 +126,14 @@ public sealed class UnfinishedFillSpecs : TableBench
         Assert.Empty(Engine.Symptoms);
     }
 
-    [Fact]
-    public void A_migration_that_it_has_waited_for_keeps_its_line_beside_Succeeds()
+    [Theory]
+    [InlineData("others.Note")]
+    [InlineData("items.Note")]
+    public void A_migration_that_it_has_waited_for_keeps_its_line_beside_Succeeds(string filled)
     {
         Deploy<Line>((release, table) => Compute(release, table, version: 2));
         ActivateFirst();
-        ActivateFills(3, "others.Note");
+        ActivateFills(3, filled);
 
         DeployAfter(3);
         Assert.Contains("which this data has not completed", Engine.Mismatch);
@@ -139,7 +141,7 @@ public sealed class UnfinishedFillSpecs : TableBench
         FinishChores();
 
         Assert.Equal(("filled filled 3 4 5", 3), (NotesOf(items), Engine.Binding.Catalog.CompleteVersion));
-        Assert.Contains("others.Note", Assert.Single(Engine.Symptoms).Sentence);
+        Assert.Contains(filled, Assert.Single(Engine.Symptoms).Sentence);
     }
 
     [Fact]
