@@ -25,7 +25,8 @@ internal static class RollbackJournal
         if (HasOutgrownCreation(database) == true)
             throw new InvalidDataException(
                 $"{database}-journal is from the creation of this database, and would empty it. If this folder was "
-                + "copied over an earlier copy, copy it again into an empty folder. Otherwise check the disk");
+                + "copied over an earlier copy, take the original, and copy it again into an empty folder. If there "
+                + "is no original, check the disk, and delete that file");
     }
 
     /// <summary>Whether a database has room for a table; null unless it has the journal of its creation.</summary>

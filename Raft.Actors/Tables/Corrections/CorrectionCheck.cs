@@ -96,7 +96,8 @@ internal sealed class CorrectionCheck(TableRelease release, CatalogBinding bindi
             return;
         throw new FormatException($"version {last.Version} has changed the rows of {table}. " + (version is null
             ? $"If the line was written after that, add \"version\":{complete}"
-            : $"The line is for version {version}, so write it again from a new export"));
+            : $"The line is for version {version}. Convert its values yourself, and write it for version {complete} "
+                + "with the row as it is now"));
     }
 
     private CheckedRow Of(CorrectedRow row, bool isUndo)

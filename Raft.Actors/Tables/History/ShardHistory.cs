@@ -89,7 +89,8 @@ internal sealed class ShardHistory
             throw new InvalidDataException($"the log of {Name} begins after that time");
         if (claims.TrueForAll(claim => claim.To < Timeline.InstantOf(utcMs, isAfter: true)))
             throw new InvalidDataException(
-                $"the log of {Name} ends before that time. Its last files may be missing, or not written yet");
+                $"the log of {Name} ends before that time. Its last files may be missing, or not written yet. A group "
+                + "on hold writes none");
         var own = claims.FindAll(claim => claim.From / 2 <= utcMs && utcMs <= claim.To / 2);
         var near = own.DistinctBy(claim => claim.Index).Count() > 1 ? own : claims;
         var (first, last) = (near.Min(claim => claim.Index), near.Max(claim => claim.Index));

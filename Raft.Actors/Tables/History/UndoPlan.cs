@@ -79,6 +79,15 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <summary>Whether nothing is chosen so far, so that later results do not matter.</summary>
     public bool IsEmpty => _count == 0 && _jobs.Count == 0;
 
+    /// <summary>
+    /// Whether a restore has ended this history. A job that runs at its end then never ends in it, so its steps so far
+    /// are taken back.
+    /// </summary>
+    public bool HasSuccessor { get; init; }
+
+    /// <summary>The chosen jobs that have not ended so far.</summary>
+    public IEnumerable<JobOrder> RunningJobs => _jobs.Values.Select(job => job.Order);
+
     /// <summary>Takes the next result of the log, from the first chosen one up to its end.</summary>
     /// <param name="command">The result.</param>
     /// <param name="isChosen">Whether to take it back. The steps of a job follow its start instead.</param>
@@ -123,16 +132,17 @@ internal sealed class UndoPlan(string? scratch) : IDisposable
     /// <summary>The chosen commands, the latest first. Enumerate them once, after the end of the log.</summary>
     /// <param name="end">The tables at that end.</param>
     /// <param name="shard">Their shard.</param>
-    /// <exception cref="InvalidDataException">A chosen job still runs there.</exception>
+    /// <exception cref="InvalidDataException">A chosen job still runs there, and can end later.</exception>
     public IEnumerable<UndoStep> Steps(RolledTables end, ShardHistory shard)
     {
-        if (_jobs.Values.FirstOrDefault().Order is { } job)
+        if (!HasSuccessor && RunningJobs.FirstOrDefault() is { } job)
             throw new InvalidDataException(
                 $"job {job.Id} of {job.Command} still runs or waits where the log ends, so its later steps would stay. "
                 + $"End it with raft tables --cancel-job {job.Id}, release any hold, and repeat this when the log "
-                + "backup has its end");
+                + "backup has its end, or after a restore its next full backup");
         var (uniques, lines) = (new UndoneUniques(end, _notes), new UndoLines(shard, end.Tables));
-        var (references, partlyKept) = (new UndoneReferences(end, _notes), new HashSet<long>());
+        var references = new UndoneReferences(end, _notes);
+        var partlyKept = _jobs.Values.Select(running => running.Origin).ToHashSet();
         for (var number = _count; number > 0; number--)
         {
             var step = UndoStep.Read(_notes.View.Find(Row.Key(TableHead.Meta, default, number))!.Value);

@@ -70,15 +70,16 @@ internal sealed class UndoVerb : Verb
                     + $"itself, as with --group {history.Shards[0].Name}");
             var since = history.IndexesAt(from.Before());
             var (until, ends) = (history.IndexesAt(to, since), history.IndexesAt(RestorePoint.Latest, since));
+            var successor = folder.HistoriesOf(history.Name).FindLast(one => one.Shards.Count > 0) is { } last
+                && last.Id != history.Id ? last : null;
             using var file = new DurableFile.UnfinishedFile(path, replaces: false);
             var run = new UndoRun(line, folder, line.GetValue(_commands) ?? [], to, file.Stream);
             foreach (var (at, shard) in history.Shards.Index())
-                run.Add(shard, since[at], until[at], ends[at]);
+                run.Add(shard, since[at], until[at], ends[at], hasSuccessor: successor is not null);
             if (run.Lines > 0)
                 file.Publish();
-            if (run.Lines > 0 && folder.HistoriesOf(history.Name).FindLast(one => one.Shards.Count > 0) is { } last
-                && last.Id != history.Id)
-                WriteError(line, $"if the group now has history {last.Id}, it refuses these lines. Then follow "
+            if (run.Lines > 0 && successor is not null)
+                WriteError(line, $"if the group now has history {successor.Id}, it refuses these lines. Then follow "
                     + "\"Undo commands\" in the manual");
             return run.Report(path, history.Name, history.Shards.Zip(ends, (shard, end) => shard.ProvenAt(end)).Min());
         }
@@ -100,9 +101,9 @@ internal sealed class UndoVerb : Verb
 
         private TextWriter Output => line.InvocationConfiguration.Output;
 
-        public void Add(ShardHistory shard, long since, long until, long end)
+        public void Add(ShardHistory shard, long since, long until, long end, bool hasSuccessor)
         {
-            using var plan = new UndoPlan(folder.Files.Scratch);
+            using var plan = new UndoPlan(folder.Files.Scratch) { HasSuccessor = hasSuccessor };
             using var tables = new RolledTables(shard, shard.BackupUpTo(since), folder.Files);
             tables.RollTo(since);
             var (running, place) = (new HashSet<long>(), shard.Shard is null ? "" : $"{shard.Name}: ");
@@ -122,6 +123,9 @@ internal sealed class UndoVerb : Verb
                     && command.StepOf is null && (command.Rows.Count > 0 || command.StartedJobs.Any())
                     && Matches(command) ? 1 : 0;
             });
+            foreach (var job in hasSuccessor ? plan.RunningJobs : [])
+                WriteError(line, $"{place}job {job.Id} of {job.Command} had not ended when this history did. Cancel it "
+                    + "if it still runs. The file does not take back any steps that it has taken after the restore");
             foreach (var step in plan.Steps(tables, shard))
             {
                 folder.ThrowIfStopped();

@@ -72,9 +72,9 @@ internal sealed class MemoryFolder
 
     /// <summary>Takes back the chosen commands after an index, as <c>raft undo</c> does.</summary>
     public List<(UndoStep Step, List<Correction> Lines)> Undo(
-        ShardHistory shard, long since, Predicate<LoggedCommand> isChosen)
+        ShardHistory shard, long since, Predicate<LoggedCommand> isChosen, bool hasSuccessor = false)
     {
-        using var plan = new UndoPlan(null);
+        using var plan = new UndoPlan(null) { HasSuccessor = hasSuccessor };
         using var tables = new RolledTables(shard, shard.BackupUpTo(since), Files);
         tables.RollTo(since);
         tables.RollTo(shard.LastIndex, command => plan.Add(command, isChosen(command)));

@@ -68,6 +68,25 @@ public sealed class UndoJobSpecs : UndoBench
         Assert.Equal(["1: 2 -> 1", "2: 3 -> 2", "3: 4 -> 3"], Changes(Undo()).Order());
     }
 
+    /// <summary>Its id stays used, because it may have taken more steps after the restore.</summary>
+    [Fact]
+    public void A_job_that_a_restore_has_interrupted_is_taken_back_as_far_as_it_has_come()
+    {
+        var items = Deploy<int>((release, table) =>
+            release.Visits((Reprice _) => table.Seek(), (_, key, value) => table.Set(key, value + 1)));
+        Load(items, 7, key => key);
+        BackUp(0);
+        var before = Index;
+        Send(new Reprice("once"));
+        Request(TableRequestKind.Chore);
+        Copy(10);
+
+        var steps = Folder.Undo(Stored.Shards[0], before, _ => true, hasSuccessor: true);
+
+        Assert.Equal(["1: 2 -> 1", "2: 3 -> 2", "3: 4 -> 3"], Changes(steps).Order());
+        Assert.All(steps.SelectMany(one => one.Lines), line => Assert.True(line.Receipt.IsEmpty));
+    }
+
     private RaftJob StartJob(long seconds)
     {
         var items = Deploy<int>((release, table) =>
