@@ -84,9 +84,11 @@ internal sealed class TableAccess(
     public void Set(object key, object row, bool isExact = false)
     {
         ArgumentNullException.ThrowIfNull(row);
+        ArgumentNullException.ThrowIfNull(key);
         var tables = ToChange();
-        var ((name, old), json) = (Find(tables, key), release.Format.WriteValue(key, keyType));
-        if (name.Name.Length - BoundIn(tables).Stored.Prefix.Length > TableLimits.KeyBytes)
+        var table = BoundIn(tables);
+        var ((name, old), json) = (Find(tables, table, key), release.Format.WriteValue(key, keyType));
+        if (table.KeyIn(name).Length > TableLimits.KeyBytes)
             throw tables.Fail(
                 CommandFailedException.TooLarge($"a key of {Name} has more than {TableLimits.KeyBytes} bytes"));
         if (_hasEnumKey && KeyBytes.HasUnnamedEnum(StoredJson.Parse(json), shape.Parts[0]))
@@ -100,7 +102,7 @@ internal sealed class TableAccess(
         if (tables.Copying is null)
             release.References.CheckSet(tables, this);
         var converter = ConverterIn(tables);
-        var (stored, table) = (converter?.Former ?? this, BoundIn(tables));
+        var stored = converter?.Former ?? this;
         var value = converter?.Back(tables, json, old, row) ?? row;
         var written = stored.Store(tables, table, name, json, old, value);
         if (tables.Copying is null
@@ -339,7 +341,11 @@ internal sealed class TableAccess(
     public (Row Key, Row? Old) Find(TableTransaction tables, object key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var table = BoundIn(tables);
+        return Find(tables, BoundIn(tables), key);
+    }
+
+    private (Row Key, Row? Old) Find(TableTransaction tables, BoundTable table, object key)
+    {
         var name = new CompactWriter(24).Raw(table.Stored.Prefix);
         if (name.UsualKey(key, table.Key.Stored) is null)
             name.Key(StoredJson.Parse(release.Format.WriteValue(key, keyType)), table.Key.Stored);

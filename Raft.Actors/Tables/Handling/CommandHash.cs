@@ -11,6 +11,11 @@ namespace Raft.Actors.Machines;
 /// </summary>
 internal static class CommandHash
 {
+    private const int MostKeptBytes = 64 << 10;
+
+    [ThreadStatic]
+    private static CompactWriter? _spare;
+
     public static bool IsOne(ReadOnlyMemory<byte> stored) => stored.Span is [0, ..];
 
     /// <summary>Hashes a command as a revision of the catalog knew it, so an added property is no difference.</summary>
@@ -36,8 +41,10 @@ internal static class CommandHash
     /// <summary>The same for JSON that has exactly the properties of that revision.</summary>
     public static byte[] OfComplete(JsonElement json, ReadOnlySpan<byte> salt)
     {
-        var to = new CompactWriter(StoredJson.BytesOf(json).Length + salt.Length + 16).Blob(salt);
-        Write(to, json);
+        var to = _spare ?? new();
+        to.Clear();
+        Write(to.Blob(salt), json);
+        _spare = to.Written.Length <= MostKeptBytes ? to : null;
         var hash = new byte[1 + SHA256.HashSizeInBytes];
         SHA256.HashData(to.Written.Span, hash.AsSpan(1));
         return hash;

@@ -171,7 +171,7 @@ internal sealed class Receipts(TableTransaction tables, Row key, StoredMessage c
     {
         if (_old is not null)
             tables.Rows.Put(SecondRow(EndOf(_old)));
-        var value = new CompactWriter(command.Json.Length + reply.Length + 24).Number(clockMs + keepMs);
+        var value = new CompactWriter((asHash ? 48 : command.Json.Length) + reply.Length + 24).Number(clockMs + keepMs);
         tables.Rows.Set(SecondRow(clockMs + keepMs), value.Written, FormerRow.Of(null));
         var revision = Math.Min(command.Revision, tables.Catalog.Revision);
         value.Number(revision).Blob(asHash ? HashAt(revision, shapes) : command.Json.Span).Blob(reply.Span);

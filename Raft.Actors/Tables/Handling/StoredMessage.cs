@@ -1,3 +1,5 @@
+using Raft.Actors.Protocol.Serialization;
+
 namespace Raft.Actors.Machines;
 
 /// <summary>A command, a query or an effect in a frame of <see cref="TypedBytes"/>.</summary>
@@ -35,9 +37,10 @@ internal readonly record struct StoredMessage(
 
     public ReadOnlyMemory<byte> Write()
     {
-        var inner = new CompactWriter(Json.Length + 16).Number(0).Blob(Json.Span);
-        var bytes = (Revision == StoredJson.Present ? inner : inner.Number(Revision)).Written.Span;
-        return new CompactWriter(bytes.Length + Name.Length + 12).Raw(TypedBytes.JsonStart).Text(Name).Blob(bytes)
-            .Written;
+        var isStored = Revision != StoredJson.Present;
+        var length = 1 + Varint.SizeOf(Json.Length) + Json.Length + (isStored ? Varint.SizeOf(Revision) : 0);
+        var to = new CompactWriter(length + Name.Length + 12).Raw(TypedBytes.JsonStart).Text(Name).Number(length)
+            .Number(0).Blob(Json.Span);
+        return (isStored ? to.Number(Revision) : to).Written;
     }
 }

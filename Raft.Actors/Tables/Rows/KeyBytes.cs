@@ -73,6 +73,14 @@ internal static class KeyBytes
     /// </summary>
     public static CompactWriter Characters(this CompactWriter to, ReadOnlySpan<char> text)
     {
+        if (!text.ContainsAnyExceptInRange('\0', '~'))
+        {
+            var bytes = to.Take(text.Length);
+            for (var at = 0; at < bytes.Length; at++)
+                bytes[at] = (byte)(text[at] + 1);
+            return to;
+        }
+
         foreach (var unit in text)
         {
             _ = unit < 0x7F ? to.Byte((byte)(unit + 1))

@@ -15,6 +15,8 @@ internal sealed class RowChanges(RowTree? rows = null)
     /// <summary>The changes so far, for a savepoint or a range. It copies no row.</summary>
     public RowChanges Copy() => new(_rows.Copy()) { Bytes = Bytes };
 
+    public Row[] ToArray() => _rows.ToArray();
+
     public Row? Find(Row key) => _rows.Find(key);
 
     /// <inheritdoc cref="RowTree.Put"/>

@@ -51,10 +51,12 @@ internal sealed class RowTransaction(
     /// <param name="asOf">An earlier copy of <see cref="Changes"/>, or null.</param>
     public Row? Find(Row key, RowChanges? asOf = null)
     {
-        if (((asOf ?? Changes).Find(key) ?? unapplied?.Find(key)) is { } changed)
-            return changed.IsDeleted ? null : changed;
-        if (_lastFound?.Table.Number == key.Table.Number && Row.Compare(_lastFound, key) == 0)
+        var changed = (asOf ?? Changes).Find(key);
+        if (changed is null && _lastFound?.Table.Number == key.Table.Number && Row.Compare(_lastFound, key) == 0)
             return _lastFound;
+        changed ??= unapplied?.Find(key);
+        if (changed is not null)
+            return changed.IsDeleted ? null : changed;
         try
         {
             return _lastFound = applied.Find(key);

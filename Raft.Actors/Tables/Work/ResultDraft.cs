@@ -14,6 +14,8 @@ internal sealed class ResultDraft(
     // No member of a group with tables is older than the records of effects and failures.
     bool ILeaderInputs.Records => true;
 
+    bool ICommandRunner<EntryStep>.LogsCommands => false;
+
     bool ILeaderInputs.HasSafeDefaults => leader.HasSafeDefaults;
 
     int ILeaderInputs.MaxCommandBytes => leader.MaxCommandBytes;
@@ -107,7 +109,7 @@ internal sealed class ResultDraft(
         leader.BatchUtcMs is { } utcMs ? cause with { Stamp = new(utcMs, default) } : cause;
 
     private TableResult Result(MachineEntry cause, ResultOutcome outcome, ReadOnlyMemory<byte> reply) =>
-        new(Stamped(cause), tables.Before.Position, outcome, reply, [.. tables.Rows.Changes.All])
+        new(Stamped(cause), tables.Before.Position, outcome, reply, tables.Rows.Changes.ToArray())
         {
             Erased = tables.Rows.Erased,
         };

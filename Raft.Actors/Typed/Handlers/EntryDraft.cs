@@ -77,7 +77,9 @@ internal readonly struct EntryDraft<TStep>(
                 : new(entry, step, thrown);
         }
 
-        var command = entry.Cause == EntryCause.Client ? TypedBytes.Succeeded(entry.Command) : entry.Command;
+        var command = entry.Cause == EntryCause.Client && runner.LogsCommands
+            ? TypedBytes.Succeeded(entry.Command)
+            : entry.Command;
         return new(entry with { Command = command, Stamp = step.Stamp ?? entry.Stamp }, step);
     }
 

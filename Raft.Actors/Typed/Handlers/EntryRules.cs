@@ -6,6 +6,9 @@ namespace Raft.Actors.Machines;
 internal interface ICommandRunner<TStep>
     where TStep : EntryStep
 {
+    /// <summary>Whether the log gets the command itself, and not only its result.</summary>
+    bool LogsCommands => true;
+
     /// <summary>Runs the command of an entry. It throws if the command fails, and then has changed nothing.</summary>
     /// <param name="before">The step that the entry follows.</param>
     /// <param name="work">Its pending work, less the timer or the effect that the entry ends.</param>

@@ -92,7 +92,7 @@ internal readonly record struct MachineEntry(
 
     public ReadOnlyMemory<byte> Write()
     {
-        var rest = Stamp is null ? WritePlain() : new CompactWriter(Command.Length + 64)
+        var rest = Stamp is null ? WritePlain() : new CompactWriter(Command.Length + Stamp.Seed.Length + 16)
             .Byte(Stamped).Number(Stamp.UtcMs).Blob(Stamp.Seed.Span).Blob(WritePlain().Span).Written;
         if (Effects.IsEmpty && Unhandled is null)
             return rest;

@@ -69,7 +69,8 @@ internal sealed class CompactWriter(int capacity = 64)
         return this;
     }
 
-    private Span<byte> Take(int count)
+    /// <summary>Adds bytes that the caller fills.</summary>
+    public Span<byte> Take(int count)
     {
         var end = checked(_length + count);
         if (end > _buffer.Length)

@@ -16,6 +16,17 @@ internal sealed class RowTree
     /// <summary>A copy that shares the memory. Any threads may read it, as long as none changes it.</summary>
     public RowTree Copy() => new() { _root = Shared() };
 
+    /// <summary>All rows. Those of most commands fit into one leaf.</summary>
+    public Row[] ToArray()
+    {
+        if (_root is not { Children: null } leaf)
+            return [.. All];
+        var rows = new Row[leaf.Count];
+        for (var at = 0; at < rows.Length; at++)
+            rows[at] = leaf.Rows[at].Row;
+        return rows;
+    }
+
     public Row? Find(Row wanted)
     {
         var (node, key) = (_root, _root is null ? default : new Slot(wanted));
