@@ -160,7 +160,7 @@ internal sealed class TableWatch(
                 [node.Settings.Node])
             : new(
                 $"{string.Join(", ", others)} has not shown that it runs a release with the leader's steps and "
-                + "indexes: finish the rollout first, and let new members catch up", others);
+                + "indexes: finish the rollout first, and let new or restarted members catch up", others);
 
     private void ProposeChore()
     {

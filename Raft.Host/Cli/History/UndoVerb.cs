@@ -111,7 +111,8 @@ internal sealed class UndoVerb : Verb
             {
                 if (command.StepOf is { } job && running.Add(job.Id) && Matches(command))
                     WriteError(line, $"{place}job {job.Id} of {job.Command} began before --from, so all its steps "
-                        + "stay. To take it back, include the command that has started it");
+                        + "stay. To take it back, include the command that has started it. If that was before a "
+                        + "restore, follow \"Undo commands\" in the manual instead");
                 running.UnionWith(command.StartedJobs.Select(one => one.Id));
                 running.ExceptWith(command.EndedJobs.Select(one => one.Id));
                 plan.Add(command, IsChosen(command));
@@ -125,7 +126,8 @@ internal sealed class UndoVerb : Verb
             });
             foreach (var job in hasSuccessor ? plan.RunningJobs : [])
                 WriteError(line, $"{place}job {job.Id} of {job.Command} had not ended when this history did. Cancel it "
-                    + "if it still runs. The file does not take back any steps that it has taken after the restore");
+                    + "if it still runs. For any steps that it has taken after the restore, follow \"Undo "
+                    + "commands\" in the manual");
             foreach (var step in plan.Steps(tables, shard))
             {
                 folder.ThrowIfStopped();
