@@ -17,18 +17,14 @@ public sealed class BootstrapButtonSpecs
         store.Start(1, "--set", "raft.founders=none");
         await shop.Start(0);
         await store.Until("the store listens", async () => await store.Status(1) is not null);
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
-        var admin = new BrowserNewPageOptions { ExtraHTTPHeaders = [new("Authorization", "Bearer admin")] };
+        await using var browser = await Chromium.Start();
 
-        Assert.Contains(shop.Data(0), await Order(await browser.NewPageAsync(admin), $"{shop.Root()}/", false));
+        Assert.Contains(shop.Data(0), await Order(await browser.NewPageWith("admin"), $"{shop.Root()}/", false));
         Assert.Null(shop.Group(0).Link.History);
-        await Order(await browser.NewPageAsync(admin), $"{shop.Root()}/groups/orders/", confirms: true);
+        await Order(await browser.NewPageWith("admin"), $"{shop.Root()}/groups/orders/", confirms: true);
         await Wait.Until("the group serves", () => shop.Group(0).Link.Serving.IsReady);
 
-        Assert.Contains(store.Data, await Order(await browser.NewPageAsync(), $"{store.AddressOf(1)}", true));
+        Assert.Contains(store.Data, await Order(await browser.NewPage(), $"{store.AddressOf(1)}", true));
         Assert.Equal(1, await store.Leader());
     }
 
@@ -37,7 +33,6 @@ public sealed class BootstrapButtonSpecs
     {
         var asked = new TaskCompletionSource<IDialog>(TaskCreationOptions.RunContinuationsAsynchronously);
         page.Dialog += (_, dialog) => asked.SetResult(dialog);
-        page.SetDefaultTimeout((float)Wait.Limit.TotalMilliseconds);
         await page.GotoAsync(url);
         var button = page.GetByRole(AriaRole.Button, new() { Name = "Bootstrap a new cluster" });
         var click = button.ClickAsync();

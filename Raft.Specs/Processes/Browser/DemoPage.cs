@@ -9,16 +9,6 @@ namespace Raft.Specs.Processes.Browser;
 /// <summary>A demo with three real processes, and a real browser.</summary>
 public sealed class DemoPage : IAsyncLifetime, IDisposable
 {
-    // In real time, on machines that may be busy.
-    private static readonly TimeSpan MaxWait = ProcessCluster.MaxWait;
-
-    /// <summary>The options of the browser.</summary>
-    internal static readonly string[] Switches =
-    [
-        "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-        "--disable-component-update", "--disable-sync",
-    ];
-
     private static readonly string[] Expected =
     [
         "Failed to load resource: net::", "Failed to load resource: the server responded with a status of 503",
@@ -29,8 +19,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     private readonly TempFolder _data = TempFolder.Create("page");
     private readonly int _offset = FreePort.Rows() - 8001;
     private HostProcess? _demo;
-    private IPlaywright? _playwright;
-    private IBrowser? _browser;
+    private Chromium? _browser;
     private DemoControl? _hand;
 
     /// <summary>The errors of the pages, except those about nodes that are down.</summary>
@@ -44,23 +33,16 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        if (BrowserFactAttribute.Path is not { } browser)
+        if (BrowserFactAttribute.Path is null)
             return;
         await StartDemo();
-        _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new()
-        {
-            ExecutablePath = browser,
-            Args = Switches,
-            Timeout = (float)MaxWait.TotalMilliseconds,
-        });
+        _browser = await Chromium.Start();
     }
 
     public async Task DisposeAsync()
     {
         if (_browser is not null)
             await _browser.DisposeAsync();
-        _playwright?.Dispose();
         await StopDemo();
         _data.Dispose();
     }
@@ -82,7 +64,7 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
             return;
         _demo.CloseInput();
         _demo.Signal("TERM");
-        await _demo.Exit(MaxWait);
+        await _demo.Exit(Wait.Limit);
         await _demo.DisposeAsync();
         _demo = null;
     }
@@ -109,18 +91,14 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
     public async Task<IPage> Show(
         int node = 1, int width = 1440, int height = 900, bool dark = false, bool calm = false)
     {
-        // An open page of an earlier spec would continue to draw and use the processors.
-        foreach (var left in _browser!.Contexts.ToList())
-            await left.CloseAsync();
-        var context = await _browser.NewContextAsync(new()
+        await _browser!.ClosePages();
+        var page = await _browser.NewPage(new()
         {
             ViewportSize = new() { Width = width, Height = height },
             ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light,
             ReducedMotion = calm ? ReducedMotion.Reduce : ReducedMotion.NoPreference,
             AcceptDownloads = true,
         });
-        context.SetDefaultTimeout((float)MaxWait.TotalMilliseconds);
-        var page = await context.NewPageAsync();
         page.PageError += (_, error) => Complaints.Add(error);
         page.Console += (_, line) =>
         {
@@ -143,8 +121,8 @@ public sealed class DemoPage : IAsyncLifetime, IDisposable
         await page.Locator(selector).TextContentAsync() ?? "";
 
     /// <summary>Waits until an element has a text.</summary>
-    public static Task Shows(IPage page, string selector, string text) => Assertions.Expect(page.Locator(selector))
-        .ToContainTextAsync(text, new() { Timeout = (float)MaxWait.TotalMilliseconds });
+    public static Task Shows(IPage page, string selector, string text) =>
+        Assertions.Expect(page.Locator(selector)).ToContainTextAsync(text);
 
     /// <summary>The selector of a part of a node's row among the logs.</summary>
     public static string Row(string node, string part) => $".row[data-node='{node}'] {part}";

@@ -10,26 +10,11 @@ namespace Raft.Specs.Processes.Browser;
 public sealed partial class GroupPageSpecs : IAsyncLifetime
 {
     private readonly List<string> _complaints = [];
-    private IPlaywright? _playwright;
-    private IBrowser? _browser;
+    private Chromium? _browser;
 
-    public async Task InitializeAsync()
-    {
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new()
-        {
-            ExecutablePath = BrowserFactAttribute.Path,
-            Args = DemoPage.Switches,
-            Timeout = (float)Wait.Limit.TotalMilliseconds,
-        });
-    }
+    public async Task InitializeAsync() => _browser = await Chromium.Start();
 
-    public async Task DisposeAsync()
-    {
-        await _browser!.DisposeAsync();
-        _playwright!.Dispose();
-    }
+    public async Task DisposeAsync() => await _browser!.DisposeAsync();
 
     [BrowserFact]
     public async Task The_first_screen_leads_an_operator_to_the_failing_effects_and_shows_that_a_member_stops()
@@ -155,8 +140,7 @@ public sealed partial class GroupPageSpecs : IAsyncLifetime
 
     private async Task<IPage> Open(string address, string token, int width)
     {
-        var page = await _browser!.NewPageAsync(new() { ViewportSize = new() { Width = width, Height = 900 } });
-        page.SetDefaultTimeout((float)Wait.Limit.TotalMilliseconds);
+        var page = await _browser!.NewPage(new() { ViewportSize = new() { Width = width, Height = 900 } });
         page.PageError += (_, error) => _complaints.Add(error);
         page.Console += (_, line) =>
         {

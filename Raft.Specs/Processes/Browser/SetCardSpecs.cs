@@ -14,12 +14,8 @@ public sealed class SetCardSpecs
     {
         await using var bank = await new BankHosts(founders: 1).Start(0, 1);
         await bank.Deposit(5);
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
-        var page = await browser.NewPageAsync(
-            new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        await using var browser = await Chromium.Start();
+        var page = await browser.NewPageWith("admin");
         var asked = "";
         page.Dialog += (_, question) => asked = question.Message;
         page.Dialog += (_, question) => question.AcceptAsync();
@@ -60,12 +56,8 @@ public sealed class SetCardSpecs
     public async Task A_placed_set_is_founded_on_its_card_which_then_shows_what_a_drain_has_moved()
     {
         await using var bank = await new PlacedHosts(size: 4).Start(0, 1, 2, 3);
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
-        var page = await browser.NewPageAsync(
-            new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        await using var browser = await Chromium.Start();
+        var page = await browser.NewPageWith("admin");
         page.Dialog += (_, question) => question.AcceptAsync();
         await page.GotoAsync($"{bank.Shop.Root()}/");
         var card = page.Locator(".set");

@@ -10,20 +10,15 @@ public sealed class SignInSpecs : IAsyncLifetime
     private const string Reader = "reader-0123456789";
 
     // In real time, on machines that may be busy.
-    private static readonly TimeSpan MaxWait = ProcessCluster.MaxWait;
-
-    private static readonly float Limit = (float)MaxWait.TotalMilliseconds;
-
     private readonly TempFolder _folder = TempFolder.Create("sign-in");
     private readonly int _port = FreePort.Next();
     private readonly List<string> _complaints = [];
     private HostProcess? _node;
-    private IPlaywright? _playwright;
-    private IBrowser? _browser;
+    private Chromium? _browser;
 
     public async Task InitializeAsync()
     {
-        if (BrowserFactAttribute.Path is not { } browser)
+        if (BrowserFactAttribute.Path is null)
             return;
         var config = Path.Combine(_folder, "node.conf");
         await File.WriteAllTextAsync(config, $$"""
@@ -33,9 +28,7 @@ public sealed class SignInSpecs : IAsyncLifetime
             raft.host.http.tokens.read = [ "{{Reader}}" ]
             """);
         _node = HostProcess.Start("node", "--config", config, "--data", _folder);
-        _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = browser, Args = ["--no-sandbox", "--disable-gpu"] });
+        _browser = await Chromium.Start();
         await _node.WaitForOutput("node-1 listens");
         await _node.WaitForOutput("node-1 leads");
     }
@@ -44,7 +37,6 @@ public sealed class SignInSpecs : IAsyncLifetime
     {
         if (_browser is not null)
             await _browser.DisposeAsync();
-        _playwright?.Dispose();
         if (_node is not null)
             await _node.DisposeAsync();
         _folder.Dispose();
@@ -53,8 +45,7 @@ public sealed class SignInSpecs : IAsyncLifetime
     [BrowserFact]
     public async Task The_page_asks_for_a_token_until_it_is_valid()
     {
-        var page = await _browser!.NewPageAsync();
-        page.SetDefaultTimeout(Limit);
+        var page = await _browser!.NewPage();
         page.Console += (_, message) =>
         {
             // The spec expects the errors about refused requests.
@@ -67,22 +58,20 @@ public sealed class SignInSpecs : IAsyncLifetime
 
         await page.FillAsync("#token", "a-wrong-0123456789");
         await page.PressAsync("#token", "Enter");
-        await Assertions.Expect(page.Locator("#sign-in-why")).ToHaveTextAsync(
-            "The token is not valid.", new() { Timeout = Limit });
+        await Assertions.Expect(page.Locator("#sign-in-why")).ToHaveTextAsync("The token is not valid.");
         await page.FillAsync("#token", Reader);
         await page.PressAsync("#token", "Enter");
 
-        await Assertions.Expect(page.Locator("#fact-leader")).ToHaveTextAsync("node-1", new() { Timeout = Limit });
+        await Assertions.Expect(page.Locator("#fact-leader")).ToHaveTextAsync("node-1");
         await page.ReloadAsync();
-        await Assertions.Expect(page.Locator("#fact-leader")).ToHaveTextAsync("node-1", new() { Timeout = Limit });
+        await Assertions.Expect(page.Locator("#fact-leader")).ToHaveTextAsync("node-1");
         Assert.False(await page.IsVisibleAsync("#sign-in"));
         await page.FillAsync("#key", "ana");
         await page.ClickAsync("button[value=set]");
         await Assertions.Expect(page.Locator("#result")).ToHaveTextAsync(
-            new System.Text.RegularExpressions.Regex("may read; this request needs a token that may write"),
-            new() { Timeout = Limit });
+            new System.Text.RegularExpressions.Regex("may read; this request needs a token that may write"));
         await page.ClickAsync("#forget");
-        await Assertions.Expect(page.Locator("#sign-in")).ToBeVisibleAsync(new() { Timeout = Limit });
+        await Assertions.Expect(page.Locator("#sign-in")).ToBeVisibleAsync();
         Assert.Empty(_complaints);
     }
 }

@@ -218,8 +218,7 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
     {
         private readonly HttpClient _http = new();
         private ProcessCluster? _cluster;
-        private IPlaywright? _playwright;
-        private IBrowser? _browser;
+        private Chromium? _browser;
         private IPage? _page;
 
         /// <summary>The errors of scripts.</summary>
@@ -227,20 +226,17 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
 
         public async Task InitializeAsync()
         {
-            if (BrowserFactAttribute.Path is not { } browser)
+            if (BrowserFactAttribute.Path is null)
                 return;
             _cluster = await ProcessCluster.Start(1, 0, "--set", "raft.max-state-size=256KiB");
             _http.BaseAddress = new Uri(_cluster.AddressOf(1), "/v1/kv/");
-            _playwright = await Playwright.CreateAsync();
-            _browser = await _playwright.Chromium.LaunchAsync(
-                new() { ExecutablePath = browser, Args = Switches });
+            _browser = await Chromium.Start();
         }
 
         public async Task<IPage> Open()
         {
             await (_page?.CloseAsync() ?? Task.CompletedTask);
-            _page = await _browser!.NewPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
-            _page.SetDefaultTimeout((float)ProcessCluster.MaxWait.TotalMilliseconds);
+            _page = await _browser!.NewPage(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
             _page.PageError += (_, error) => Complaints.Add(error);
             await _page.GotoAsync($"{_cluster!.AddressOf(1)}");
             await Shows(_page, "#fact-leader", "node-1");
@@ -264,7 +260,6 @@ public sealed class StorePageSpecs(StorePageSpecs.OneNode node) : IClassFixture<
         {
             if (_browser is not null)
                 await _browser.DisposeAsync();
-            _playwright?.Dispose();
             if (_cluster is not null)
                 await _cluster.DisposeAsync();
         }

@@ -26,10 +26,7 @@ public sealed class TablesPageSpecs
         await shop.Stop();
         release.HasIndex = true;
         await shop.Start();
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
+        await using var browser = await Chromium.Start();
 
         var card = await Open("viewer");
         await Expect(card).ToContainTextAsync("users:Email:unique building, 0 of 2 rows");
@@ -74,8 +71,7 @@ public sealed class TablesPageSpecs
 
         async Task<ILocator> Open(string role)
         {
-            var page = await browser.NewPageAsync(
-                new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", $"Bearer {role}")] });
+            var page = await browser.NewPageWith(role);
             await page.GotoAsync($"{shop.Root()}/groups/orders/#tables");
             return page.Locator("#contents");
         }

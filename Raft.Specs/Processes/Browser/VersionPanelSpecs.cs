@@ -13,12 +13,8 @@ public sealed class VersionPanelSpecs
     {
         var isBroken = true;
         await using var shop = await OperatorSpecs.Upgraded(_ => _ = isBroken ? throw new FormatException("<b>") : "");
-        SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new() { ExecutablePath = BrowserFactAttribute.Path, Args = DemoPage.Switches });
-        var page = await browser.NewPageAsync(
-            new() { ExtraHTTPHeaders = [KeyValuePair.Create("Authorization", "Bearer admin")] });
+        await using var browser = await Chromium.Start();
+        var page = await browser.NewPageWith("admin");
         page.Dialog += (_, question) => question.AcceptAsync();
         await page.GotoAsync($"{shop.Root()}/groups/billing-1/");
         var panel = page.Locator("#version");

@@ -34,32 +34,23 @@ public sealed class ForeignPageBrowserSpecs : IAsyncLifetime
         """;
 
     private SecuredServer? _server;
-    private IPlaywright? _playwright;
-    private IBrowser? _browser;
+    private Chromium? _browser;
 
     public async Task InitializeAsync()
     {
-        if (BrowserFactAttribute.Path is not { } browser)
+        if (BrowserFactAttribute.Path is null)
             return;
         _server = await SecuredServer.Start(settings => settings with { Address = IPAddress.Any });
-        _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new()
-        {
-            ExecutablePath = browser,
-            Args =
-            [
-                "--no-sandbox", "--disable-gpu", $"--host-resolver-rules=MAP {Evil} 127.0.0.1",
-                // Some browsers ask the user before a page can reach this machine. Not all do, and the user may agree.
-                "--disable-features=LocalNetworkAccessChecks,BlockInsecurePrivateNetworkRequests",
-            ],
-        });
+        // Some browsers ask the user before a page can reach this machine. Not all do, and the user may agree.
+        _browser = await Chromium.Start(
+            $"--host-resolver-rules=MAP {Evil} 127.0.0.1",
+            "--disable-features=LocalNetworkAccessChecks,BlockInsecurePrivateNetworkRequests");
     }
 
     public async Task DisposeAsync()
     {
         if (_browser is not null)
             await _browser.DisposeAsync();
-        _playwright?.Dispose();
         if (_server is not null)
             await _server.DisposeAsync();
     }
@@ -92,8 +83,7 @@ public sealed class ForeignPageBrowserSpecs : IAsyncLifetime
     /// <summary>Opens a page from its own server, before its host name resolves to the node.</summary>
     private async Task<IPage> Open(string address)
     {
-        var page = await _browser!.NewPageAsync();
-        page.SetDefaultTimeout((float)SecuredServer.MaxWait.TotalMilliseconds);
+        var page = await _browser!.NewPage();
         await page.RouteAsync(address, route => route.FulfillAsync(new() { ContentType = "text/html", Body = "<p>" }));
         await page.GotoAsync(address);
         return page;
