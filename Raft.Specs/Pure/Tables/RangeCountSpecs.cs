@@ -17,7 +17,7 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
         Bottom,
     }
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, SpecRun.Size(2, 20))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, SpecRun.Size(2, SpecRun.NightlySize(5, 20)))];
 
     public void Dispose()
     {

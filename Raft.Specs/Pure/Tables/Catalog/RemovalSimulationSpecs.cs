@@ -17,7 +17,7 @@ public sealed class RemovalSimulationSpecs
     public void No_reused_name_reads_old_values_and_each_release_that_has_run_can_return()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(60, 400)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(60, 400)))
             seen.UnionWith(new Run(seed).Events());
 
         string[] expected =
@@ -25,7 +25,8 @@ public sealed class RemovalSimulationSpecs
             "a refused reuse", "a revival", "a rollback", "a rollback of a removal", "a name after its drop",
             "a name after its rollback", "a withdrawn drop", "a canary",
         ];
-        Assert.Empty(SpecRun.MutantSize([], expected).Except(seen));
+        if (SpecRun.HasAllSeeds)
+            Assert.Empty(expected.Except(seen));
     }
 
     /// <param name="Own">Its names.</param>

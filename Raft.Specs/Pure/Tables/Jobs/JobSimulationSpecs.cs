@@ -8,7 +8,7 @@ public sealed class JobSimulationSpecs
     public void A_job_visits_each_row_once_and_no_orphan_is_visible_amid_faults_and_other_writers()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(8, 100)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(8, 100)))
         {
             var run = JobRun.Of(seed);
             Assert.True(run.Failure is null, $"./raft simulate --jobs --seed {seed}: {run.Failure}");
@@ -21,6 +21,7 @@ public sealed class JobSimulationSpecs
             "Visit, halt NeedsRelease", "Remove, halt Waits", "a refusal: is being removed",
             "a refusal: lacks that reference",
         ];
-        Assert.Empty(SpecRun.MutantSize([], expected).Except(seen));
+        if (SpecRun.HasAllSeeds)
+            Assert.Empty(expected.Except(seen));
     }
 }

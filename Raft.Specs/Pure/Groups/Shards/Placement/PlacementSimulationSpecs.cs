@@ -9,7 +9,7 @@ public sealed class PlacementSimulationSpecs
     {
         HashSet<string> events = [];
         // 200 seeds have each pair of episodes. A nightly job runs 2,000 new ones, on all cores.
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(7, SpecRun.NightlySize(56, 200))))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(7, SpecRun.NightlySize(56, 200))))
         {
             var run = PlacementRun.Of(seed);
             if (run.Failure is { } failure)
@@ -22,7 +22,7 @@ public sealed class PlacementSimulationSpecs
             "Replace", "Erased", "Outdated", "Crash in a release", "Downed", "A move is abandoned", "A rollout halts",
             "FailLater",
         ];
-        Assert.Empty(expected.Take(SpecRun.MutantSize(1, expected.Length)).Except(events));
+        Assert.Empty(expected.Take(SpecRun.HasAllSeeds ? expected.Length : 1).Except(events));
     }
 
     [Fact]
