@@ -25,7 +25,8 @@ public sealed class PlacementSpecs
         await bank.Start(3, 4, 5);
         await bank.Settled();
 
-        Assert.All(bank.Running, host => Assert.Equal(2, bank.ReplicasOn(host)));
+        // A host erases its copy some time after the shard has moved away.
+        await Wait.Until("each has two", () => bank.Running.All(host => bank.ReplicasOn(host) == 2));
         foreach (var host in bank.Running)
             await bank.Deposit(1, host);
         foreach (var host in bank.Running)
@@ -64,7 +65,8 @@ public sealed class PlacementSpecs
 
         await bank.Add(3);
         await bank.Online(0, "remove", "n2");
-        Assert.Equal((0, 4), (bank.ReplicasOn(2), bank.ReplicasOn(3)));
+        Assert.Equal(4, bank.ReplicasOn(3));
+        await Wait.Until("the drained host has erased its copies", () => bank.ReplicasOn(2) == 0);
 
         await bank.Online(0, "add", "n2", bank.AddressOf(2));
         await bank.Lose(1);
