@@ -46,6 +46,8 @@ internal sealed class LeaseGroup : IAsyncDisposable
     /// <summary>The addresses of the processes as a list in HOCON.</summary>
     public string Addresses => string.Join(", ", _ports.Select(port => $"\"akka.tcp://leases@127.0.0.1:{port}\""));
 
+    public IEnumerable<HostProcess> Processes => _processes.OfType<HostProcess>();
+
     /// <summary>Kills one of them, another one for each turn.</summary>
     /// <exception cref="SplitException">One has already ended.</exception>
     public Task Kill(int turn) => _processes.FirstOrDefault(process => process!.HasExited) is { } gone

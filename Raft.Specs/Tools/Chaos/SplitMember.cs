@@ -18,6 +18,9 @@ internal static class SplitMember
     /// <summary>The start of a line about the members of the cluster.</summary>
     public const string Mark = "members: ";
 
+    /// <summary>The line of a process whose node of the group with the leases serves.</summary>
+    public const string Serves = "the leases are served";
+
     /// <summary>The setting that starts a node of the group with the leases.</summary>
     public const string HasLeases = "has-leases";
 
@@ -31,14 +34,20 @@ internal static class SplitMember
         new Thread(() => EndWithParent()) { IsBackground = true }.Start();
         using var system = ActorSystem.Create(config.GetString("system"), config);
         if (config.GetBoolean(HasLeases))
-            RaftGroups.Get(system).Start(
-                "leases", RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine());
+            _ = Announce(RaftGroups.Get(system).Start(
+                "leases", RaftSettings.Create(config.GetConfig("raft")), () => new ContainerMachine()));
         if (config.GetString("akka.actor.provider") == "cluster")
             system.ActorOf(Props.Create(() => new MemberPrinter()));
         if (config.GetString(Work) is { Length: > 0 } work)
             system.ActorOf(Props.Create(Type.GetType(work, throwOnError: true)!), Work);
         system.WhenTerminated.Wait();
         return 0;
+    }
+
+    private static async Task Announce(RaftGroup leases)
+    {
+        await Wait.Until(Serves, () => leases.Link.Serving.IsReady);
+        Console.WriteLine(Serves);
     }
 
     private static void EndWithParent()

@@ -13,6 +13,7 @@ internal sealed class SplitRound : IAsyncDisposable
     private readonly TempFolder _folder = TempFolder.Create("split");
     private readonly HostProcess?[] _members = new HostProcess?[Size];
     private readonly Network _network;
+    private readonly IEnumerable<HostProcess> _leaseNodes;
 
     /// <param name="leases">The group with the lease. If it is null, the members have a node of it each.</param>
     /// <param name="name">The name of the cluster and of its lease.</param>
@@ -22,6 +23,7 @@ internal sealed class SplitRound : IAsyncDisposable
     {
         var ports = Members.Select(_ => FreePort.Next()).ToArray();
         _network = new Network(ports, node => _members[node - 1] is { HasExited: false } member ? member.Id : null);
+        _leaseNodes = leases?.Processes ?? Members.Select(Of);
         foreach (var node in Members)
         {
             var file = Path.Combine(_folder, $"{node}.conf");
@@ -62,9 +64,15 @@ internal sealed class SplitRound : IAsyncDisposable
 
     private static IEnumerable<int> Members => Enumerable.Range(1, Size);
 
-    /// <summary>Waits until all processes are members in the view of each one.</summary>
-    public Task Form(CancellationToken stop) =>
-        Until("all members reach each other", () => AreCluster(Members), stop);
+    /// <summary>
+    /// Waits until all processes are members in the view of each one, and the leases are served. A new group waits for
+    /// all its nodes, so it would never begin after an earlier fault.
+    /// </summary>
+    public async Task Form(CancellationToken stop)
+    {
+        await Until("all members reach each other", () => AreCluster(Members), stop);
+        await Task.WhenAll(_leaseNodes.Select(node => node.WaitForOutput(SplitMember.Serves))).WaitAsync(stop);
+    }
 
     /// <summary>Cuts all links between the two sides. Waits until one has ended and the other one continues.</summary>
     /// <param name="side">The members of one side.</param>

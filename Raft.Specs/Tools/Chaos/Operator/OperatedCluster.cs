@@ -126,7 +126,15 @@ internal sealed class OperatedCluster(OperatedNodes nodes, CancellationToken sto
             ? JsonSerializer.Deserialize(status.Text, ApiJson.Bodies.StatusBody)
             : null;
 
-    public Task<Response> Ready(int node) => Send(node, HttpMethod.Get, "/health/ready");
+    /// <summary>A restored group asks for the release of its hold. The operator does that, and looks again.</summary>
+    public async Task<Response> Ready(int node)
+    {
+        var health = await Send(node, HttpMethod.Get, "/health/ready");
+        if (!health.Text.Contains("raft hold --release", StringComparison.Ordinal))
+            return health;
+        await Send(node, HttpMethod.Delete, $"{nodes.PathOf(node)}/v1/hold");
+        return await Send(node, HttpMethod.Get, "/health/ready");
+    }
 
     /// <summary>Waits until a node is unready for a reason.</summary>
     public Task Unready(int node, string reason)
