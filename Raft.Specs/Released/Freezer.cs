@@ -33,11 +33,11 @@ internal static class Freezer
         await ProductBuild.Run(build.Compile(Path.Combine(work, "set"), typeof(FrozenSet), typeof(Tally)), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "service"), typeof(FrozenService)), folder);
         await ProductBuild.Run(build.Compile(Path.Combine(work, "tables"), typeof(FrozenTables)), folder);
-        used = [typeof(Errands), typeof(TableErrands), typeof(Stockroom)];
+        used = [typeof(Errands), typeof(TableErrands), typeof(Stockroom), typeof(StepSize)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "stock"), typeof(FrozenStockroom), used), folder);
         used = [typeof(Errands), typeof(TableErrands), typeof(Tally), typeof(PlacedHosts<>)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "placed"), typeof(FrozenPlacement), used), folder);
-        used = [typeof(Orders), typeof(OrderNode), typeof(Wait), typeof(Folders)];
+        used = [typeof(Orders), typeof(OrderNode), typeof(StepSize), typeof(Wait), typeof(Folders)];
         await ProductBuild.Run(build.Compile(Path.Combine(work, "orders"), typeof(FrozenOrders), used), folder);
         await ProductBuild.Run(
             build.Compile(Path.Combine(work, "history"), typeof(FrozenHistory), used), folder, build.Program);

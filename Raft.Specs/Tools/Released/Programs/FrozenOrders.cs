@@ -96,20 +96,17 @@ internal static class FrozenOrders
         await work(next);
     }
 
-    /// <summary>An activation needs room for the whole copy, so a fault holds that back until there is less.</summary>
-    private static async Task WriteDuringCopy<TMachine>(string data) where TMachine : RaftTableMachine
-    {
-        var paused = 0L;
-        await Write<TMachine>(data, async faulty =>
+    private static Task WriteDuringCopy<TMachine>(string data) where TMachine : RaftTableMachine =>
+        Write<TMachine>(data, async node =>
         {
-            // A step adds more than this.
-            paused = (await faulty.Status()).StateBytes!.Value + 4_000;
-            await faulty.Client.Activate(2);
-        }, OrderNode.Faulty);
-
-        // Work pauses at 15/16 of the limit.
-        await using var node = await OrderNode.Start<TMachine>(data, Limit(paused / 15 * 16));
-        await Wait.Until("the copy has taken a step", async () => (await node.Status()).StateBytes >= paused);
-        await node.TakeSnapshot();
-    }
+            // This call begins the copy, and would then wait for its end.
+            using var stop = new CancellationTokenSource();
+            var rehearsal = node.Client.RehearseActivation(2, stop.Token);
+            await Wait.Until("the copy has taken a step", () => node.Brake.HasHeld || rehearsal.IsFaulted);
+            await node.TakeSnapshot();
+            await stop.CancelAsync();
+            await rehearsal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!rehearsal.IsCanceled)
+                throw new InvalidOperationException("the copy has not stayed behind its step", rehearsal.Exception);
+        }, OrderNode.Braked);
 }

@@ -36,7 +36,8 @@ internal static class FrozenStockroom
             if (await node.TakeSnapshot(MaxWait) is not CommandAnswer.Committed and var answer)
                 throw new InvalidOperationException($"no snapshot was taken: {answer}");
         });
-        await Use(folder, () => new Stockroom.Third(isMailDown: true), RoomForOneStep(bytes), async node =>
+        static TableErrands InThreeSteps() => StepSize.Limit(new Stockroom.Third(isMailDown: true), Stockroom.Rows / 3);
+        await Use(folder, InThreeSteps, RoomForOneStep(bytes), async node =>
         {
             await Paused(node, RoomForOneStep(bytes));
             foreach (var number in (int[])[0, Stockroom.Rows - 1])

@@ -19,10 +19,12 @@ internal sealed class OrderNode(WebApplication app, RaftClient client, IRaftClie
 {
     public const string Group = "orders", Address = "127.0.0.1:21882";
 
-    /// <summary>A setting with which the release's migration fails.</summary>
-    public const string Faulty = "--faulty=true";
+    /// <summary>A setting with which the release's migration stays behind its first step.</summary>
+    public const string Braked = "--braked=true";
 
     public IRaftClient<RaftMachine> Client => orders;
+
+    public Orders.Brake Brake => app.Services.GetRequiredService<Orders.Brake>();
 
     /// <summary>The address of <c>MapRaft</c>.</summary>
     public string Root => $"{app.Urls.Single()}/raft";
@@ -36,7 +38,7 @@ internal sealed class OrderNode(WebApplication app, RaftClient client, IRaftClie
             ["--raft:node=node-1", $"--raft:members:node-1={Address}", $"--raft:dataFolder={data}", .. settings]);
         builder.Services.AddAuthorizationBuilder().AddPolicy("anybody", policy => policy.RequireAssertion(_ => true));
         builder.Services.AddAuthentication();
-        builder.Services.AddSingleton(new Orders.Fault(settings.Contains(Faulty)));
+        builder.Services.AddSingleton(new Orders.Brake(settings.Contains(Braked)));
         // The stored address stays the same, while the host listens on any free port.
         builder.Services.AddRouting().AddAkka("shop", akka => akka
             .AddHocon("akka { loglevel = WARNING, remote.dot-netty.tcp.port = 0 }", HoconAddMode.Prepend)
@@ -47,8 +49,6 @@ internal sealed class OrderNode(WebApplication app, RaftClient client, IRaftClie
         var client = RaftGroups.Get(app.Services.GetRequiredService<ActorSystem>()).Find(Group)!.Client;
         return new OrderNode(app, client, client.For<TMachine>(Wait.Limit));
     }
-
-    public Task<NodeStatus> Status() => client.Status(Wait.Limit);
 
     public async Task TakeSnapshot()
     {

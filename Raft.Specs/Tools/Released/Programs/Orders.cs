@@ -56,36 +56,54 @@ internal static class Orders
     /// <summary>Version 2 has another record. Its index can be searched only after the switch.</summary>
     public sealed class Repriced : RaftTableMachine
     {
-        public Repriced(Fault fault)
+        public Repriced(Brake brake)
         {
             var orders = Table<int, InEuros>("orders");
-            Migrate(2, orders, (InCents old) => new InEuros(old.Customer, fault.Pass(old).Cents / 100m),
+            Migrate(2, orders, (InCents old) => new InEuros(old.Customer, brake.Pass(old).Cents / 100m),
                 back: order => new InCents(order.Customer, (int)(order.Amount * 100)));
             Command((Put put) => Each(put, (id, customer, cents) => orders.Set(id, new(customer, cents / 100m))));
             Query((All _) => Text(orders.Seek().Select(row => (row.Key, row.Value.Customer, row.Value.Amount))));
             Query((Search _) => Text(orders.Seek(order => order.Amount).Select(row => row.Key)));
+            brake.Fit(this);
         }
     }
 
     /// <summary>Version 2 has another key, so the table refuses requests until the switch.</summary>
     public sealed class Rekeyed : RaftTableMachine
     {
-        public Rekeyed(Fault fault)
+        public Rekeyed(Brake brake)
         {
             var orders = Table<(string Customer, int Id), InCents>("orders");
             Migrate(2, Former<int, InCents>("orders"), into: [orders],
-                (id, order) => orders.Set((order.Customer, id), fault.Pass(order)));
+                (id, order) => orders.Set((order.Customer, id), brake.Pass(order)));
             Command((Put put) =>
                 Each(put, (id, customer, cents) => orders.Set((customer, id), new(customer, (int)cents))));
             Query((All _) => Text(orders.Seek().Select(row => (row.Key, row.Value.Cents))));
             Query((Search _) => Text(orders.Seek(order => order.Customer).Select(row => row.Key.Id)));
+            brake.Fit(this);
         }
     }
 
-    /// <summary>A mistake in a migration, which keeps its copy at the first row.</summary>
-    public sealed record Fault(bool IsThere)
+    /// <summary>Keeps a copy behind its first step.</summary>
+    public sealed class Brake(bool isOn)
     {
-        public InCents Pass(InCents order) => IsThere ? throw new FormatException("a mistake") : order;
+        private RaftTableMachine? _machine;
+
+        public bool HasHeld { get; private set; }
+
+        public void Fit(RaftTableMachine machine) => _machine = isOn ? StepSize.Limit(machine, Rows / 2) : null;
+
+        public InCents Pass(InCents order)
+        {
+            // The library also calls a migration with rows of its own.
+            if (_machine is not null && order.Customer == "c1")
+            {
+                StepSize.Limit(_machine, rows: 0);
+                HasHeld = true;
+            }
+
+            return order;
+        }
     }
 
     private static void Each(Put put, Action<int, string, long> set)
