@@ -9,7 +9,6 @@ public sealed class SignInSpecs : IAsyncLifetime
 {
     private const string Reader = "reader-0123456789";
 
-    // In real time, on machines that may be busy.
     private readonly TempFolder _folder = TempFolder.Create("sign-in");
     private readonly int _port = FreePort.Next();
     private readonly List<string> _complaints = [];
