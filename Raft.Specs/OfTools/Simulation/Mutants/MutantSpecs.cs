@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis.CSharp;
 using Raft.Specs.OfTools.Verbs;
+using Raft.Specs.Tools.Fixtures;
 using Raft.Specs.Tools.Simulation.Mutants;
 using Raft.Specs.Tools.Verbs;
 using Xunit.Abstractions;
@@ -34,9 +35,18 @@ public class MutantSpecs(ITestOutputHelper output)
             mutants = [.. mutants.OrderBy(m => (uint)order.IndexOf(Lab.PlaceOf(m).File)).Take(MostInCi)];
         output.WriteLine($"{mutants.Count} of {MutantList.All.Count} mutants");
 
-        var survivors = Lab.TryAll(mutants, MutantsTable.SeedsPerMutant).Where(v => v.KilledBy is null);
+        // All mutants take most of an hour, and xunit shows a spec's output only at its end.
+        var results = Directory.CreateDirectory(Path.Combine(Repository.Root, "Raft.Specs", "TestResults"));
+        using var progress = new StreamWriter(Path.Combine(results.FullName, "mutants.txt")) { AutoFlush = true };
+        List<string> survivors = [];
+        foreach (var verdict in Lab.TryAll(mutants, MutantsTable.SeedsPerMutant))
+        {
+            progress.WriteLine($"{verdict.Mutant.Name}: {verdict.KilledBy ?? "SURVIVED"}");
+            if (verdict.KilledBy is null)
+                survivors.Add(verdict.Mutant.Name);
+        }
 
-        Assert.Empty(survivors.Select(v => v.Mutant.Name));
+        Assert.Empty(survivors);
     }
 
     [Fact]
