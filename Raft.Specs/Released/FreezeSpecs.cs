@@ -31,6 +31,7 @@ public sealed class FreezeSpecs(JournalSystems systems) : IClassFixture<JournalS
             await FrozenOrderSpecs.AssertContinues(folder, stage);
         await FrozenOrderSpecs.AssertEachHistoryRestores(folder);
         await FrozenOrderSpecs.AssertTheCorrectionsApply(folder);
+        Assert.Equal(File.ReadLines(Path.Combine(folder, FrozenForum.AnswersFile)), await FrozenForum.Answers(folder));
         await FrozenMachineSpecs.AssertOpens(folder);
         await FrozenMachineSpecs.AssertTheDatedOneOpens(folder);
         await FrozenMachineSpecs.AssertTheSetOpens(folder);

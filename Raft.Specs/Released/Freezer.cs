@@ -41,6 +41,8 @@ internal static class Freezer
         await ProductBuild.Run(build.Compile(Path.Combine(work, "orders"), typeof(FrozenOrders), used), folder);
         await ProductBuild.Run(
             build.Compile(Path.Combine(work, "history"), typeof(FrozenHistory), used), folder, build.Program);
+        used = [.. used, typeof(Forum)];
+        await ProductBuild.Run(build.Compile(Path.Combine(work, "forum"), typeof(FrozenForum), used), folder);
 
         // Locks belong to a running node, and so does the index of SQLite's log.
         foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))

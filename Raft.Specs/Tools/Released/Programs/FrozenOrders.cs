@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Raft.Actors.Machines;
 using Raft.Specs.Tools.Fixtures;
 using static Raft.Specs.Released.Orders;
@@ -96,8 +97,9 @@ internal static class FrozenOrders
         await work(next);
     }
 
-    private static Task WriteDuringCopy<TMachine>(string data) where TMachine : RaftTableMachine =>
-        Write<TMachine>(data, async node =>
+    private static async Task WriteDuringCopy<TMachine>(string data) where TMachine : RaftTableMachine
+    {
+        await Write<TMachine>(data, async node =>
         {
             // This call begins the copy, and would then wait for its end.
             using var stop = new CancellationTokenSource();
@@ -106,7 +108,24 @@ internal static class FrozenOrders
             await node.TakeSnapshot();
             await stop.CancelAsync();
             await rehearsal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!rehearsal.IsCanceled)
-                throw new InvalidOperationException("the copy has not stayed behind its step", rehearsal.Exception);
         }, OrderNode.Braked);
+        await CheckCopyIsMidway<TMachine>(data);
+    }
+
+    private static async Task CheckCopyIsMidway<TMachine>(string data) where TMachine : RaftTableMachine
+    {
+        var copy = Directory.CreateTempSubdirectory("raft-orders-").FullName;
+        Folders.Copy(data, copy);
+        await using (var node = await OrderNode.Start<TMachine>(copy, Limit(1)))
+        {
+            await node.Client.Versions();       // until it has applied its log
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            var tables = JsonNode.Parse(await http.GetStringAsync($"{node.Root}/groups/{OrderNode.Group}/v1/tables"))!;
+            var work = tables["items"]![0]!["work"]!.AsArray();
+            if (!work.Any(job => (string?)job!["state"] == "running" && (int?)job["rowsDone"] is > 0 and < Rows))
+                throw new InvalidOperationException($"the stored copy is not midway: {work}");
+        }
+
+        Directory.Delete(copy, recursive: true);
+    }
 }

@@ -13,16 +13,18 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Specs.Released;
 
-/// <summary>A user's web application with the only node of a release of <see cref="Orders"/>.</summary>
+/// <summary>A user's web application with the only node of a group of tables.</summary>
 internal sealed class OrderNode(WebApplication app, RaftClient client, IRaftClient<RaftMachine> orders)
     : IAsyncDisposable
 {
     public const string Group = "orders", Address = "127.0.0.1:21882";
 
-    /// <summary>A setting with which the release's migration stays behind its first step.</summary>
+    /// <summary>A setting that turns the <see cref="Orders.Brake"/> on.</summary>
     public const string Braked = "--braked=true";
 
     public IRaftClient<RaftMachine> Client => orders;
+
+    public RaftClient Untyped => client;
 
     public Orders.Brake Brake => app.Services.GetRequiredService<Orders.Brake>();
 

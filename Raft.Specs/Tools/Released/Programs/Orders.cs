@@ -84,10 +84,12 @@ internal static class Orders
         }
     }
 
-    /// <summary>Keeps a copy behind its first step.</summary>
+    /// <summary>Keeps a copy behind its first step, or a job at one row.</summary>
     public sealed class Brake(bool isOn)
     {
         private RaftTableMachine? _machine;
+
+        public bool IsOn => isOn;
 
         public bool HasHeld { get; private set; }
 
