@@ -21,7 +21,7 @@ internal sealed class Transcript : List<Func<TableModel, TableModel>>
 /// <summary>Five releases of one machine. Their handlers are random, so no two nodes would do the same.</summary>
 internal sealed class RandomTables(int seed)
 {
-    public const int Releases = 5, Dropping = 3, KeepMs = 900;
+    public const int Releases = 5, Unique = 1, WithDuplicates = 2, Dropping = 3, KeepMs = 900;
 
     private const int Keys = 12, Groups = 3, FirstRate = 19;
 
@@ -34,11 +34,11 @@ internal sealed class RandomTables(int seed)
     {
         0 => new Machine<First>(this, salt, (_, row) => new(row.Group, row.Value, new(0)),
             row => new(row.Group, row.Value)),
-        1 => new Machine<Added>(
+        Unique => new Machine<Added>(
             this, salt, (_, row) => new(row.Group, row.Value, new(0, row.Extra!.Value), row.Rate!.Value, row.Code),
             row => new(row.Group, row.Value, row.Rate, row.Box.Extra, row.Code),
             (table, group) => table.Seek(row => row.Group).At(group)),
-        2 => new Machine<Renamed>(
+        WithDuplicates => new Machine<Renamed>(
             this, salt, (_, row) => new(row.Group, row.Value, new(0, row.Extra!.Value), row.Rate!.Value, row.Code),
             row => new(row.Group, row.Amount, row.Rate, row.Box.Extra, row.Code),
             (table, group) => table.Seek(row => row.Group, row => row.Amount).Under(group).OrderBy(item => item.Key)),

@@ -41,10 +41,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
         if (!_files.TryGetValue(node.Id, out var files))
             files = _files[node.Id] = new NodeFiles();
         node.Disk.LosesState = files.Clear;
-        var random = RandomOf(node);
-        var release = _states.Count < 10 ? random.Next(-2, 3) is > 0 and var early ? early : 0
-            : _isActivated && random.Next(4) > 0 ? RandomTables.Dropping : random.Next(RandomTables.Releases);
-        var machine = _releases.Create(release, _replicas.Count);
+        var machine = _releases.Create(DrawRelease(RandomOf(node)), _replicas.Count);
         machine.Engine.RowsOfAChore = 2;
         _replicas.Add(new Replica(node, registers, machine, files, this));
         return _replicas[^1];
@@ -89,6 +86,15 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
     private Random RandomOf(SimulatedNode node) =>
         new(unchecked((int)FieldHash.Empty.And(seed).And(node.Ordinal).And(node.Crashes).Value));
+
+    private int DrawRelease(Random random)
+    {
+        // By chance alone, hardly any run would store duplicates first, and then build the unique index to its end.
+        if (seed % 13 == 0)
+            return _states.Count < 10 ? RandomTables.WithDuplicates : RandomTables.Unique;
+        return _states.Count < 10 ? Math.Max(0, random.Next(-2, 3))
+            : _isActivated && random.Next(4) > 0 ? RandomTables.Dropping : random.Next(RandomTables.Releases);
+    }
 
     private void Saw(string what) => seen?.Add(what);
 
