@@ -54,9 +54,11 @@ public sealed class MachineProcessSpecs : IAsyncLifetime
 
     [Fact]
     [Trait(SpecRun.Trait, SpecRun.Nightly)]
-    public async Task A_state_of_over_270_MiB_takes_snapshots_restarts_and_fills_a_new_node_within_768_MiB()
+    public async Task A_state_of_over_270_MiB_takes_snapshots_restarts_and_fills_a_node_within_768_MiB()
     {
-        Start(isLarge: true, 0, 1);
+        Start(isLarge: true, 0, 1, 2);
+        Assert.Equal("0", await Ask(2, "count"));
+        await _nodes[2].Kill();
         for (var i = 0; i < 100; i++)
             await Ask(0, "fill");
         Assert.Equal("500000", await Ask(1, "count"));
