@@ -38,6 +38,7 @@ public sealed class ProblemSpecs : IDisposable
     public void Dispose() => _metrics.Dispose();
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(Codes))]
     public void A_problem_is_seen_everywhere_and_its_remedy_cures_it(string code)
     {

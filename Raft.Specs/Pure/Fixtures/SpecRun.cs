@@ -48,8 +48,9 @@ internal static class SpecRun
     /// <summary>The same for a spec whose full size needs minutes. CI takes the smaller one too.</summary>
     public static T NightlySize<T>(T usual, T all) => IsWhole && !IsCi ? all : usual;
 
-    /// <summary>The seeds of a simulation that needs minutes. CI takes a quarter, and a mutant gets all.</summary>
-    public static int Seeds(int quick, int all) => HasAllSeeds ? all : Size(quick, Math.Max(quick, all / 4));
+    /// <summary>The seeds of a long simulation. CI takes a quarter, and a mutant gets all by default.</summary>
+    public static int Seeds(int quick, int all, int? mutant = null) =>
+        HasMutant ? mutant ?? all : Size(quick, NightlySize(Math.Max(quick, all / 4), all));
 
     /// <summary>Whether <see cref="Seeds"/> gives all seeds, which a simulation needs for its rare events.</summary>
     public static bool HasAllSeeds => HasMutant || (IsWhole && !IsCi);

@@ -12,7 +12,7 @@ public sealed class ProgramSimulationSpecs
         var seen = new HashSet<string>();
 
         // The rare cases of copies and migrations come sooner in programs without relations, so a mutant gets those.
-        var programs = Seeds(SpecRun.Size(3, 40), true).Concat(Seeds(SpecRun.HasMutant ? 60 : 0, false));
+        var programs = SpecRun.HasMutant ? Seeds(3, true).Concat(Seeds(60, false)) : Seeds(SpecRun.Size(1, 40), true);
         foreach (var (seed, hasRelations) in programs)
         {
             var run = ProgramRun.Of(seed, hasRelations: hasRelations);

@@ -17,7 +17,7 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
         Bottom,
     }
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, SpecRun.Size(2, SpecRun.NightlySize(5, 20)))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, SpecRun.Seeds(1, 20, mutant: 2))];
 
     public void Dispose()
     {
@@ -52,6 +52,7 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void They_pass_more_entries_than_a_handler_may_read_rows_and_have_their_own_limit()
     {
         const int Rows = TableLimits.ReadRows + 1000;
@@ -95,6 +96,7 @@ public sealed class RangeCountSpecs : TableBench, IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void An_entry_with_a_long_value_costs_more()
     {
         var items = Deploy<Note>();

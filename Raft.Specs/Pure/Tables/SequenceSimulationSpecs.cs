@@ -12,7 +12,7 @@ public sealed class SequenceSimulationSpecs
     [Fact]
     public void No_id_repeats_in_a_set_whatever_it_imports_and_whichever_release_runs()
     {
-        foreach (var seed in Enumerable.Range(1, SpecRun.Size(8, SpecRun.NightlySize(25, 100))))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(1, 100, mutant: 8)))
             new Run(seed).Grow();
     }
 

@@ -15,6 +15,7 @@ namespace Raft.Specs.InProcess.Host.Migration;
 public sealed class ExportedValueSpecs : ExportBench
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task EF_Core_reads_every_single_value_with_the_context_of_the_manual()
     {
         var random = new Random(129);

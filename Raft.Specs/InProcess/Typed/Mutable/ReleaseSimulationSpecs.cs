@@ -49,6 +49,7 @@ public sealed class ReleaseSimulationSpecs
     }
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(Runs))]
     public void A_node_refuses_to_start_or_shows_the_same_values(Kind kind, int nodes, int seed)
     {

@@ -45,6 +45,7 @@ public sealed class SharedCaptureSpecs : TestKit
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_large_copy_is_checked_while_commands_go_on()
     {
         IStateMachine bank = ArrayBank(Large, all => [.. all]);
@@ -56,6 +57,7 @@ public sealed class SharedCaptureSpecs : TestKit
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_large_state_that_changes_during_its_check_is_checked_before_the_next_command_from_then_on()
     {
         IStateMachine bank = ArrayBank(Large, all => all);

@@ -17,7 +17,7 @@ public sealed class RemovalSimulationSpecs
     public void No_reused_name_reads_old_values_and_each_release_that_has_run_can_return()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(60, 400)))
+        foreach (var seed in Enumerable.Range(1, SpecRun.Seeds(6, 400)))
             seen.UnionWith(new Run(seed).Events());
 
         string[] expected =

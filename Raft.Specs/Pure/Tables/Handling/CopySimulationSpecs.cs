@@ -12,7 +12,7 @@ namespace Raft.Specs.Pure.Tables.Handling;
 /// </summary>
 public sealed class CopySimulationSpecs
 {
-    private static readonly int Seeds = SpecRun.HasMutant ? 150 : SpecRun.Size(30, SpecRun.NightlySize(75, 300));
+    private static readonly int Seeds = SpecRun.Seeds(4, 300, mutant: 150);
 
     [Fact]
     public void An_old_release_refuses_a_command_or_leaves_what_the_new_one_would()

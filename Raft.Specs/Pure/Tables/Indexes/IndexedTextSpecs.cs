@@ -60,6 +60,7 @@ public sealed class IndexedTextSpecs
 
     /// <summary>Stored entries would become wrong, so never update this hash.</summary>
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_rules_for_all_code_points_never_change()
     {
         var all = new StringBuilder();

@@ -27,6 +27,7 @@ public sealed class SqlReferenceSpecs : TableBench, IDisposable
     public void Dispose() => _sql.Dispose();
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(Seeds))]
     public void Commands_succeed_and_searches_find_rows_as_in_SQL(int seed)
     {

@@ -155,6 +155,7 @@ public sealed class JobQueueSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void The_outcome_of_a_job_is_forgotten_only_when_many_others_have_ended_after_it()
     {
         var first = Send(new Left());

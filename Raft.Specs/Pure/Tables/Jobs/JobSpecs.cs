@@ -54,6 +54,7 @@ public sealed class JobSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_range_that_is_too_large_to_sort_gives_the_same_rows()
     {
         DeployRaise();

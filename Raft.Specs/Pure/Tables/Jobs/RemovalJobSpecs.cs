@@ -42,6 +42,7 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void An_obstacle_beyond_the_look_of_the_start_stops_the_job_before_it_removes_anything()
     {
         // Rows 2 to 20 pin a row that goes with them, and those after 6000 stay.
@@ -109,6 +110,7 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_cascade_that_is_too_large_and_a_chain_that_is_too_long_for_a_command_name_their_remedies()
     {
         LoadMany(10_100, key => new(key is 1 or 10_100 ? null : key - 1));
@@ -133,6 +135,7 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_chain_that_is_too_long_names_a_row_whose_removal_lets_the_job_go_on()
     {
         LoadMany(7010, key => new(key == 1 ? null : key - 1));
@@ -145,6 +148,7 @@ public sealed class RemovalJobSpecs : JobBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_long_chain_without_cascades_names_the_reference_to_clear()
     {
         LoadMany(7100, key => new(key == 1 ? null : 1, key < 3 ? null : key - 1));

@@ -10,7 +10,7 @@ public sealed class MigrationSimulationSpecs
     public void Each_read_agrees_with_the_model_through_migrations_rollbacks_failing_functions_faults_and_restores()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(2, SpecRun.NightlySize(12, 200))))
+        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(1, SpecRun.NightlySize(12, 200))))
         {
             var failure = SimulationRun.Run(SimulatedMigrations.In(SimulationPlan.Draw(seed), seen)).Failure;
             Assert.True(failure is null, $"./raft simulate --tables --migrations --seed {seed}: {failure}");

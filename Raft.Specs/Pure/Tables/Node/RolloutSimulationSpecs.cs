@@ -10,7 +10,7 @@ public sealed class RolloutSimulationSpecs
     public void No_value_is_ignored_or_erased_among_mixed_releases_and_the_lead_settles()
     {
         var seen = new HashSet<string>();
-        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(3, SpecRun.NightlySize(12, 200))))
+        foreach (var seed in Enumerable.Range(1, SpecRun.MutantSize(1, SpecRun.NightlySize(12, 200))))
         {
             var failure = SimulationRun.Run(SimulatedRollouts.In(SimulationPlan.Draw(seed), seen)).Failure;
             Assert.True(failure is null, $"./raft simulate --tables --rollouts --seed {seed}: {failure}");

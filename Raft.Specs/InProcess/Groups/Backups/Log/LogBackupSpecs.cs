@@ -75,6 +75,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_next_writer_continues_the_log_in_a_target_that_it_cannot_list()
     {
         Start();
@@ -177,6 +178,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Rotation_deletes_old_log_files_and_each_backup_that_stays_leads_to_the_next()
     {
         Start(every: "60s");
