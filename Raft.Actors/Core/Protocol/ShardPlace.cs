@@ -75,14 +75,16 @@ internal sealed record ShardPlace(string Name, int Index, int Count)
             ? $"{Name} has {Count} shards, and the client has {count}, so it looks for keys in the wrong groups. Give "
                 + $"the ShardedClient all {Count} groups"
         : count != 0 && number != Index + 1
-            ? $"the client takes {Group} for number {number}, so it looks for keys in the wrong groups. Give the "
-                + "ShardedClient the groups in the order of their numbers"
+            ? $"the client takes {Group} for number {number}, so it looks for keys in the wrong groups. If it has "
+                + "already stored data in this order, sorting would hide that data: keep your list, and choose a group "
+                + "from it with ShardedClient.ShardOf. Otherwise sort the groups by their numbers"
         : null;
 
     /// <summary>Why a request is refused whose key belongs to the shard with an index, or null.</summary>
     public string? RefusalOfKeyIn(int? owner) => owner is not { } index || index == Index ? null
         : $"the request has reached {Group}, but its key belongs to {(this with { Index = index }).Group}. Give the "
-            + "client the keyOf of WithRaftShards. For a request that any shard may get, let keyOf return \"\"";
+            + "client the keyOf of WithRaftShards. Data that it has stored with another keyOf stays in the wrong "
+            + "shards, so move that first. For a request that any shard may get, let keyOf return \"\"";
 
     /// <summary>
     /// The number of shards that the existing data on a disk requires. The caller compares it with <see cref="Count"/>,

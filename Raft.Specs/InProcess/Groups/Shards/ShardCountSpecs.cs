@@ -95,9 +95,12 @@ public sealed class ShardCountSpecs
         Assert.Equal(7, await Read(groups[0].Client));
         ShardedClient[] swapped = [new([groups[1].Client, groups[0].Client]), new([.. right.Shards.Reverse()])];
         foreach (var wrong in swapped)
-            Assert.Contains(
-                "takes p-2 for number 1",
+            Assert.Matches(
+                "takes p-2 for number 1.*would hide that data.*ShardedClient.ShardOf",
                 Assert.IsType<CommandAnswer.Refused>(await wrong.For("").Execute(new byte[4], MaxWait)).Reason);
+        RaftClient[] kept = [groups[1].Client, groups[0].Client];
+        await Write(kept[ShardedClient.ShardOf("", kept.Length)], 8);
+        Assert.Equal(8, await Read(groups[1].Client));
 
         ShardedClient Connect(int count) => ShardedClient.Connect(hosts.Systems[1], "p", count, hosts.AddressOf(0));
     }
