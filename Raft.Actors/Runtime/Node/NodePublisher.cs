@@ -109,8 +109,8 @@ internal sealed class NodePublisher(NodeSetup setup, IActorContext actor, Action
     {
         if (isOn)
             actor.System.Log.Warning(
-                "Group {0} is on hold, and runs no timer, effect, leader service or scheduled backup. Unless this is a "
-                + "drill, release it with raft hold --release", setup.Group);
+                "Group {0} is on hold, and runs no timer, effect, job, leader service or scheduled backup. Unless this "
+                + "is a drill, release it with raft hold --release", setup.Group);
         else
             actor.System.Log.Info("Group {0} is released from its hold", setup.Group);
     }
