@@ -26,6 +26,7 @@ public sealed class FrozenLogSpecs
         });
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(Levels))]
     public void The_log_of_a_released_level_has_the_results_and_images_of_its_release(int level, bool isOnDisk) =>
         AssertReplays(Release.All.Single(one => one.NewLevels.Contains(level)).Folder, level, isOnDisk);

@@ -58,6 +58,7 @@ public sealed class FloorSpecs : IDisposable
     }
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData(false)]
     [InlineData(true)]
     public void The_log_stays_readable_for_an_older_member_until_that_is_upgraded_or_stopped(bool isUpgraded)

@@ -108,6 +108,7 @@ public sealed class HoldSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_set_stops_its_backups_only_when_all_shards_are_on_hold()
     {
         using var set = new RaftTestCluster(

@@ -7,6 +7,7 @@ namespace Raft.Specs.Pure.Tables;
 public sealed class TableSimulationSpecs
 {
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Each_reply_and_read_agrees_with_the_model_through_elections_crashes_rollouts_and_rollbacks()
     {
         var seen = new HashSet<string>();

@@ -9,6 +9,7 @@ public sealed class RangeSpecs
     public static TheoryData<int, int> SeedsAndSizes => new() { { 1, 3 }, { 2, 40 }, { 3, 300 }, { 4, 800 } };
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(SeedsAndSizes))]
     public void The_ranges_of_a_changing_map_and_of_its_indexes_are_those_of_a_sorted_list(int seed, int keys)
     {

@@ -106,6 +106,7 @@ public sealed class ScheduledBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_set_is_one_file_from_a_host_with_all_shards_and_without_one_the_problem_says_so()
     {
         using var cluster = new RaftTestCluster(

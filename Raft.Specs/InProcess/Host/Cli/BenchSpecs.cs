@@ -46,6 +46,7 @@ public class BenchSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task In_a_file_or_a_pipe_the_report_is_one_line_with_tabs_for_each_kind_of_request()
     {
         await using var node = await FakeNode.Start();

@@ -50,6 +50,7 @@ public sealed class ExportedValueSpecs : ExportBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task EF_Core_reads_records_subclasses_and_collections_as_the_manual_says()
     {
         Load(Deploy<Whole>(), 1, _ => new(

@@ -103,6 +103,7 @@ public sealed class FailoverTableSpecs : IDisposable
     }
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [MemberData(nameof(Faults))]
     public void A_lease_never_has_two_holders_and_moves_only_if_its_holder_is_cut_off(Fault fault, bool leads)
     {

@@ -14,6 +14,7 @@ public sealed class SlowDiskSpecs
     private const string PatientElections = "raft.election-timeout { min = 8s, max = 10s }";
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData(false, 0.2)]
     [InlineData(false, 0.5)]
     [InlineData(false, 4)]

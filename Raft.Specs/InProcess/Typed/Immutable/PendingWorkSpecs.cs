@@ -141,6 +141,7 @@ public sealed class PendingWorkSpecs
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_leader_hands_over_only_if_effects_wait_for_its_pool_and_ever_more_rarely()
     {
         using var cluster = DiaryCluster.Of(() => new Diary(send: (_, _) => new TaskCompletionSource().Task));
@@ -192,6 +193,7 @@ public sealed class PendingWorkSpecs
     }
 
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

@@ -49,6 +49,7 @@ public sealed class StateComparisonSpecs
         Assert.Equal(canDiffer, StorableTypes.HasHashTable(state));
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_large_state_is_hashed_less_often_and_its_difference_is_still_found()
     {
         var isOdd = false;

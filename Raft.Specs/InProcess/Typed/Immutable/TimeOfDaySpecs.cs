@@ -16,6 +16,7 @@ public sealed class TimeOfDaySpecs : IDisposable
     private NodeStatus Status => _cluster.Wait(_cluster.WaitForLeader().Group().Client.Status(DiaryCluster.Limit));
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_timer_for_a_UTC_time_fires_once_and_on_time_through_a_killed_leader_and_three_restarts_of_all_nodes()
     {
         var due = _cluster.UtcNow.AddMinutes(10);
@@ -56,6 +57,7 @@ public sealed class TimeOfDaySpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_test_can_jump_to_a_distant_timer_which_needs_no_entries_meanwhile()
     {
         _cluster.Pass(5);

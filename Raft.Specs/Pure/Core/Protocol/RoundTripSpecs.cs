@@ -5,7 +5,7 @@ namespace Raft.Specs.Pure.Core.Protocol;
 
 public class RoundTripSpecs
 {
-    private const int DrawsOfEachType = 300;
+    private static readonly int DrawsOfEachType = SpecRun.MutantSize(50, 300);
 
     // Types that are only sent as a part of another message.
     private static readonly Type[] Parts =

@@ -54,6 +54,7 @@ public sealed class ManyKeysSpecs
 
     /// <summary>Each item that is read from the disk is a new array.</summary>
     [Theory]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     [InlineData(false)]
     [InlineData(true)]
     public void A_queue_on_the_disk_does_not_read_its_deleted_keys_again(bool isBackwards)

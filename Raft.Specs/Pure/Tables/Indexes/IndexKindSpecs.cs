@@ -58,6 +58,7 @@ public sealed class IndexKindSpecs : TableBench
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void A_search_with_an_open_end_reads_few_rows_if_either_of_its_parts_is_rare()
     {
         var posts = Deploy<Post>();

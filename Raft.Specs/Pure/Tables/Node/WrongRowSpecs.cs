@@ -18,6 +18,7 @@ public sealed class WrongRowSpecs
     private const int Keys = 12, Untouched = -1;
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public void Only_the_node_with_the_wrong_rows_is_repaired_or_outvoted_whether_it_leads_or_follows()
     {
         var blamed = new HashSet<(bool Leads, bool KeepsSum)>();

@@ -31,6 +31,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task The_log_continues_through_snapshots_elections_and_restarts_without_another_backup()
     {
         Start();
@@ -52,6 +53,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_writer_that_has_just_got_a_snapshot_takes_the_entries_from_another_member()
     {
         Start();
@@ -94,6 +96,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task A_volume_that_has_lost_its_files_gets_a_full_backup_at_once()
     {
         Start();
@@ -151,6 +154,7 @@ public sealed class LogBackupSpecs : IDisposable
     }
 
     [Fact]
+    [Trait(SpecRun.Trait, SpecRun.All)]
     public async Task Commands_outrun_a_volume_that_is_away_and_then_a_delay_and_a_gap_are_reported()
     {
         using var metrics = new MetricsText(NodeMetrics.MeterName);
