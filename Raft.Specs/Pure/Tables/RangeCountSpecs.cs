@@ -3,6 +3,7 @@ using Raft.Actors.Machines;
 namespace Raft.Specs.Pure.Tables;
 
 /// <summary>Counts, offsets and keys agree with plain enumeration, wherever the rows and their deletions are.</summary>
+[LargeData]
 public sealed class RangeCountSpecs : TableBench, IDisposable
 {
     private static readonly string[] Texts = ["", "a", "a\"\\\0\u007f", "é", "\u4e2d", "\ud83d", "\ud83d\ude00"];

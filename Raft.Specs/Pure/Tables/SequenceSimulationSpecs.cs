@@ -7,6 +7,7 @@ namespace Raft.Specs.Pure.Tables;
 /// remove the sequence or rename its table, and rows are imported, moved and deleted. No id is ever handed out that any
 /// row has had, and those of a set are above those of its predecessors.
 /// </summary>
+[LargeData]
 public sealed class SequenceSimulationSpecs
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Raft.Specs.Pure.Tables.Catalog;
 /// Takes tables through random releases that add, remove and reuse names, with and without a line, and through
 /// rollbacks. In the model, a name is removed if the running release lacks it, and was first deployed after it.
 /// </summary>
+[LargeData]
 public sealed class RemovalSimulationSpecs
 {
     private const string Bonus = "items.Bonus", Level = "items.Level", Notes = "notes", Ping = "command:ping";

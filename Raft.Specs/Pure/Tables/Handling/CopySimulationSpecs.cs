@@ -10,6 +10,7 @@ namespace Raft.Specs.Pure.Tables.Handling;
 /// of the <see cref="CopyingHandlers{T}"/> runs twice on random rows: in a release that lacks <c>Vat</c>, and on a
 /// model that has this value in its <c>Mark</c>.
 /// </summary>
+[LargeData]
 public sealed class CopySimulationSpecs
 {
     private static readonly int Seeds = SpecRun.Seeds(4, 300, mutant: 150);

@@ -6,6 +6,7 @@ namespace Raft.Specs.Pure.Tables.Jobs;
 /// Each visit moves some row, while releases change the range. Wherever the steps end, the job must take the same rows
 /// as a loop over a list that is sorted before the first visit in each order.
 /// </summary>
+[LargeData]
 public sealed class JobOrderSimulationSpecs : JobBench
 {
     private const int Rows = 12, Ranks = 30;

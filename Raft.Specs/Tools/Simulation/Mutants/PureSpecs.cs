@@ -17,16 +17,22 @@ internal static class PureSpecs
         SpecRun.HasMutant = true;
         var types = typeof(PureSpecs).Assembly.GetTypes();
         var folders = first.Split('/').SkipWhile(folder => folder == "Raft.Actors").ToArray();
-        var areas = types.Where(type => type.Name == first).Select(type => type.Namespace)
-            .Concat(folders.Select((_, depth) => $"Raft.Specs.Pure.{string.Join('.', folders[..depth])}")).ToHashSet();
+        var area = types.FirstOrDefault(type => type.Name == first)?.Namespace?.Split('.')
+            ?? ["Raft", "Specs", "Pure", .. folders];
         return (from type in types
-                orderby type.Name == first descending, areas.Contains(type.Namespace) descending,
-                    type.IsDefined(typeof(LargeDataAttribute))
                 from spec in type.GetMethods()
                 where spec.IsDefined(typeof(FactAttribute))
+                orderby type.Name == first descending, IsSlow(type, spec), SharedFolders(type, area) descending
                 from arguments in ArgumentsOf(spec)
                 select Failure(spec, arguments)).FirstOrDefault(failure => failure is not null);
     }
+
+    // A trait is what keeps a spec out of the quick run.
+    private static bool IsSlow(Type type, MethodInfo spec) => type.IsDefined(typeof(LargeDataAttribute))
+        || type.IsDefined(typeof(TraitAttribute)) || spec.IsDefined(typeof(TraitAttribute));
+
+    private static int SharedFolders(Type type, string[] area) =>
+        area.Zip((type.Namespace ?? "").Split('.')).TakeWhile(both => both.First == both.Second).Count();
 
     // A row of one null comes as null.
     private static IEnumerable<object?[]> ArgumentsOf(MethodInfo spec) => spec.IsDefined(typeof(TheoryAttribute))
