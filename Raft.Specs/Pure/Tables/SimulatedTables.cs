@@ -23,7 +23,10 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
     private readonly Dictionary<NodeId, NodeFiles> _files = [];
     private readonly List<Replica> _replicas = [];
     private readonly bool _hasOldFormat = seed % 2 == 0;
-    private bool _isActivated;
+
+    // By chance alone, hardly any run would store duplicates first, and then build the unique index to its end.
+    private readonly bool _awaitsDuplicates = seed > 12 && seed % 3 == 0;
+    private bool _isActivated, _hasHadDuplicates;
     private string? _wrongRead;
 
     /// <summary>Changes the plan of a seed, so that it runs this state machine.</summary>
@@ -89,9 +92,8 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
     private int DrawRelease(Random random)
     {
-        // By chance alone, hardly any run would store duplicates first, and then build the unique index to its end.
-        if (seed % 13 == 0)
-            return _states.Count < 10 ? RandomTables.WithDuplicates : RandomTables.Unique;
+        if (_awaitsDuplicates)
+            return _hasHadDuplicates ? RandomTables.Unique : RandomTables.WithDuplicates;
         return _states.Count < 10 ? Math.Max(0, random.Next(-2, 3))
             : _isActivated && random.Next(4) > 0 ? RandomTables.Dropping : random.Next(RandomTables.Releases);
     }
@@ -102,6 +104,10 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
     {
         Saw($"{result.Outcome}");
         Saw($"{result.Cause.Cause}");
+        // A rebuild soon follows a failed build, so a look at the last state would miss it.
+        if (result.Rows.Where(row => MetaRows.KindOf(row) == MetaKind.Jobs)
+            .SelectMany(row => TableJob.ReadAll(row.Value)).Any(job => job is { Kind: JobKind.Build, IsStuck: true }))
+            Saw("an index that is failed");
         if (result.Cause.Cause == EntryCause.Timer)
             model = model with { Timers = model.Timers.Remove(result.Cause.Timer) };
         var reply = result.Outcome == ResultOutcome.Committed
@@ -138,6 +144,9 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
 
         private TableModel Model => run._states[_position];
 
+        private bool HasDuplicates =>
+            Model.Rows.Values.Select(row => row.Code).OfType<int>().CountBy(code => code).Any(code => code.Value > 1);
+
         protected override IRehearsal Wrap(IRehearsal own) =>
             base.Wrap(run._hasOldFormat && Node.Ordinal < 2 ? new WithoutFormerRows(own) : own);
 
@@ -163,6 +172,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
             if (!run._states.ContainsKey(context.Index))
                 run._states[context.Index] = run.After(Model, context, TableResult.Read(command, _position));
             _position = context.Index;
+            run._hasHadDuplicates |= HasDuplicates;
         }
 
         protected override void Restored(long index) => _position = Engine.Disk.Rows.Head.Position;
@@ -179,11 +189,10 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
         protected override void CheckQueries()
         {
             Answer(default);
-            var codes = Model.Rows.Values.Select(row => row.Code).OfType<int>().ToList();
             foreach (var index in Engine.Summarize().SelectMany(table => table.Indexes))
             {
                 run.Saw($"an index that is {index.State}");
-                if (index.Name == Indexes[0] && index.State == "ready" && codes.Distinct().Count() < codes.Count)
+                if (index.Name == Indexes[0] && index.State == "ready" && HasDuplicates)
                     throw new CheckFailed("a unique index has duplicates");
             }
 
