@@ -25,6 +25,7 @@ internal sealed class SimulatedTables(int seed, ISet<string>? seen = null) : IMa
     private readonly bool _hasOldFormat = seed % 2 == 0;
 
     // By chance alone, hardly any run would store duplicates first, and then build the unique index to its end.
+    // The first 12 seeds are all that CI and the mutants get, so they keep the whole variety of releases.
     private readonly bool _awaitsDuplicates = seed > 12 && seed % 3 == 0;
     private bool _isActivated, _hasHadDuplicates;
     private string? _wrongRead;

@@ -35,7 +35,7 @@ public class MutantSpecs(ITestOutputHelper output)
             mutants = [.. mutants.OrderBy(m => (uint)order.IndexOf(Lab.PlaceOf(m).File)).Take(MostInCi)];
         output.WriteLine($"{mutants.Count} of {MutantList.All.Count} mutants");
 
-        // All mutants take most of an hour, and xunit shows a spec's output only at its end.
+        // A run of all mutants is long, and xunit shows a spec's output only at its end.
         var results = Directory.CreateDirectory(Path.Combine(Repository.Root, "Raft.Specs", "TestResults"));
         using var progress = new StreamWriter(Path.Combine(results.FullName, "mutants.txt")) { AutoFlush = true };
         List<string> survivors = [];
